@@ -3,6 +3,7 @@
  * domain_mirrors: the list of a guest's mirrors, and the note of it in the state, by which a stop
  * knows what to demote. domain_promotion.c changes the roles.
  */
+#include <dirent.h>
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -92,17 +93,57 @@ int domain_mirrors_note(const struct domain_mirrors *mirrors, const char *name)
 	return r < 0 ? r : state_save(&state);
 }
 
-/* Fills the mirrors of the state called `name`, or those of the parameters if it has none. */
-static void recall_mirrors(struct domain_mirrors *ret, const struct domain_mirrors *mirrors,
-	const char *name, char text[NOTE_MAX])
+/* Where a name stands in the list, or -1. */
+static int find_name(const struct domain_mirrors *mirrors, const char *name)
+{
+	for (int i = 0; i < mirrors->count; i++)
+		if (strcmp(mirrors->names[i], name) == 0)
+			return i;
+	return -1;
+}
+
+/* Fills the mirrors that the state called `name` has noted. False if it has no such note. */
+static bool read_note(struct domain_mirrors *ret, const char *name, char text[NOTE_MAX])
 {
 	struct state state;
 
+	ret->text = text;
+	return state_load(&state, name) == 0 && state_get(&state, KEY, text, NOTE_MAX) &&
+	       !parse_names(ret, DOMAIN_MIRRORS_NOTED);
+}
+
+/* True if a VM's resource has noted this DRBD resource on this host. */
+static bool is_noted(const char *resource)
+{
+	DIR *directory = opendir(STATE_DIR);
+	const struct dirent *entry;
+	struct domain_mirrors noted;
+	char text[NOTE_MAX];
+	bool found = false;
+
+	if (!directory)
+		return false;
+	while (!found && (entry = readdir(directory)))
+		found = strncmp(entry->d_name, "domain-", strlen("domain-")) == 0 &&
+			read_note(&noted, entry->d_name, text) && find_name(&noted, resource) >= 0;
+	closedir(directory);
+	return found;
+}
+
+/*
+ * Fills the mirrors of the state called `name`, or those of the parameters if it has none. The
+ * parameters may be a copy of another VM's, whose disks must stay primary.
+ */
+static void recall_mirrors(struct domain_mirrors *ret, const struct domain_mirrors *mirrors,
+	const char *name, char text[NOTE_MAX])
+{
 	*ret = (struct domain_mirrors){ .config = mirrors->config };
-	if (state_load(&state, name) == 0 && state_get(&state, KEY, text, NOTE_MAX))
-		ret->text = text;
-	if (!ret->text || parse_names(ret, DOMAIN_MIRRORS_NOTED))
-		*ret = *mirrors;
+	if (read_note(ret, name, text))
+		return;
+	ret->count = 0;
+	for (int i = 0; i < mirrors->count; i++)
+		if (!is_noted(mirrors->names[i]))
+			memcpy(ret->names[ret->count++], mirrors->names[i], DRBD_NAME_MAX);
 }
 
 /*
@@ -143,6 +184,7 @@ int domain_mirrors_demote(struct domain *domain, const struct domain_mirrors *mi
 	int r;
 
 	recall_mirrors(&recalled, mirrors, name, text);
+	domain_abandon_io(domain, &recalled, deadline_within_part(deadline, 4));
 	r = domain_demote_all(domain, &recalled, deadline);
 	return r < 0 ? r : close_window(domain, instance, deadline);
 }
@@ -160,15 +202,6 @@ int domain_mirrors_promote(struct domain *domain, const struct domain_mirrors *m
 		return domain_fail(domain, r, "cannot write the state file '" STATE_DIR "/%s': %s",
 			name, strerror(-r));
 	return domain_promotion_run(&promotion, deadline);
-}
-
-/* Where a name stands in the list, or -1. */
-static int find_name(const struct domain_mirrors *mirrors, const char *name)
-{
-	for (int i = 0; i < mirrors->count; i++)
-		if (strcmp(mirrors->names[i], name) == 0)
-			return i;
-	return -1;
 }
 
 bool domain_mirrors_are_due(const char *name)

@@ -45,9 +45,10 @@ bool domain_mirrors_are_due(const char *name);
 
 /*
  * After the guest has ended: makes the mirrors of the state called `name` secondary, or without
- * such a note those of the parameters, and closes what is open of the instance's migration window.
- * Tries again until the deadline, except if something holds a mirror open (-EBUSY) or only
- * root may read the instance's records (-EACCES). A window that cannot be closed is only logged.
+ * such a note those of the parameters that no other VM has noted, and closes what is open of the
+ * instance's migration window. Tries again until the deadline, except if something holds a mirror
+ * open (-EBUSY) or only root may read the instance's records (-EACCES). A window that cannot be
+ * closed is only logged.
  */
 int domain_mirrors_demote(struct domain *domain, const struct domain_mirrors *mirrors,
 	const char *name, const char *instance, const struct deadline *deadline);

@@ -24,6 +24,7 @@
 #include "domain_lease.h"
 #include "domain_mirrors.h"
 #include "domain_power.h"
+#include "domain_promotion.h"
 #include "domain_settings.h"
 #include "domain_tuning.h"
 #include "domain_volumes.h"
@@ -260,6 +261,31 @@ static int abort_start(struct domain *domain, const struct deadline *deadline)
 	return r;
 }
 
+/* True if the guest executes nothing any more. Neither way waits for its pending I/O. */
+static bool halt_guest(struct domain *domain, const struct deadline *deadline)
+{
+	char id[16];
+	const char *argv[] = { "xl", "pause", id, NULL };
+	struct child child = { .argv = argv, .guard = domain->guard };
+
+	if (!domain->evidence.in_xen)
+		return domain->process.pid && process_signal(&domain->process, SIGKILL) == 0;
+	snprintf(id, sizeof(id), "%d", domain->xen);
+	return child_run(&child, deadline) == 0 && child.status == 0;
+}
+
+/* A guest cannot end while DRBD holds its I/O, and must not see the result of that I/O. */
+static void release_suspended_guest(struct domain *domain, const struct deadline *deadline)
+{
+	struct deadline slice = deadline_part(deadline, 3);
+
+	if (!domain_waits_for_data(domain, &guest.mirrors, &slice) || !halt_guest(domain, &slice))
+		return;
+	log_line(LOG_WARNING, "halted guest '%s', because DRBD has no UpToDate disk for its I/O",
+		domain->name);
+	domain_abandon_io(domain, &guest.mirrors, &slice);
+}
+
 /* Ends the guest by force: DOMAIN_DESTROYED, DOMAIN_KILLED or -errno. */
 static int destroy_guest(struct domain *domain, const struct deadline *deadline)
 {
@@ -291,7 +317,8 @@ bool domain_is_deaf(struct domain *domain, const struct deadline *deadline)
 
 	return condition == DOMAIN_HALF_STARTED || condition == DOMAIN_MIGRATING ||
 	       condition == DOMAIN_IO_ERROR || condition == DOMAIN_CRASHED ||
-	       condition == DOMAIN_ENDED || domain_has_not_begun(&domain->evidence);
+	       condition == DOMAIN_ENDED || domain_has_not_begun(&domain->evidence) ||
+	       domain_waits_for_data(domain, &guest.mirrors, deadline);
 }
 
 /* True for a guest that has ended, and that nobody has removed yet. */
@@ -336,6 +363,7 @@ int domain_end(struct domain *domain, const char *modes, bool at_once, long pati
 		return DOMAIN_SHUT_DOWN;
 	/* Then the guest has ended, and only has to be removed. */
 	by_itself = domain_judge(&domain->evidence) == DOMAIN_ENDED;
+	release_suspended_guest(domain, &rest);
 	r = destroy_guest(domain, &rest);
 	return r >= 0 && by_itself ? DOMAIN_SHUT_DOWN : r;
 }

@@ -34,7 +34,7 @@ int domain_resume(struct domain *domain, const struct deadline *deadline);
 /* Waits until the guest has ended; -ETIMEDOUT if it has not. */
 int domain_await_end(struct domain *domain, const struct deadline *deadline);
 
-/* True for a guest that cannot react to a request to shut down, as it is paused or not yet up. */
+/* True for a guest that cannot shut down: it is paused or not yet up, or DRBD has no data. */
 bool domain_is_deaf(struct domain *domain, const struct deadline *deadline);
 
 enum domain_end {

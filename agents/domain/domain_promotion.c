@@ -17,6 +17,7 @@
 #include "drbd/mirror_promotion.h"
 #include "drbd/mirror_record.h"
 #include "drbd/refused_start.h"
+#include "drbd/replica_trust.h"
 
 /* How long something may hold a mirror open after its guest has ended, in ms. */
 #define DEMOTE_TIMEOUT 10000
@@ -94,6 +95,50 @@ int domain_demote_all(struct domain *domain, const struct domain_mirrors *mirror
 		if (r == 0 || r == -EBUSY || r == -EACCES || deadline_left(deadline) == 0)
 			return r;
 		deadline_poll(&pause, NULL, 0);
+	}
+}
+
+/* Reads /proc/drbd alone, so that a DRBD that is locked costs a stop no time. */
+static bool waits_for_data(struct mirror *mirror, const struct deadline *deadline)
+{
+	const struct drbd *drbd = &mirror->drbd;
+	struct mirror_record record;
+
+	if (mirror_read_version(mirror) < 0 || mirror_is_9(mirror) ||
+		mirror_record_find(&record, mirror->resource) < 0)
+		return false;
+	mirror_record_give_minors(&record, mirror);
+	mirror->devices = 0;
+	return mirror_look(mirror, false, deadline) == 1 && drbd->role == DRBD_PRIMARY &&
+	       drbd->suspended && !replica_uptodate_volumes(drbd);
+}
+
+bool domain_waits_for_data(struct domain *domain, const struct domain_mirrors *mirrors,
+	const struct deadline *deadline)
+{
+	struct domain_promotion promotion = { .domain = domain, .mirrors = mirrors };
+
+	for (int i = 0; i < mirrors->count; i++) {
+		struct mirror mirror = mirror_at(&promotion, i);
+
+		if (waits_for_data(&mirror, deadline))
+			return true;
+	}
+	return false;
+}
+
+void domain_abandon_io(struct domain *domain, const struct domain_mirrors *mirrors,
+	const struct deadline *deadline)
+{
+	struct domain_promotion promotion = { .domain = domain, .mirrors = mirrors };
+
+	for (int i = 0; i < mirrors->count; i++) {
+		struct mirror mirror = mirror_at(&promotion, i);
+
+		if (waits_for_data(&mirror, deadline) && mirror_resume_io(&mirror, deadline) < 0)
+			log_line(LOG_WARNING,
+				"cannot end the suspended I/O of DRBD resource '%s': %s",
+				mirror.resource, mirror.why);
 	}
 }
 

@@ -42,6 +42,20 @@ int domain_demote_all(struct domain *domain, const struct domain_mirrors *mirror
 	const struct deadline *deadline);
 
 /*
+ * True if DRBD 8.4 has suspended the I/O of one of them, which has no UpToDate disk here
+ * (on-no-data-accessible suspend-io). A process that waits for that I/O cannot exit.
+ */
+bool domain_waits_for_data(struct domain *domain, const struct domain_mirrors *mirrors,
+	const struct deadline *deadline);
+
+/*
+ * Ends that wait. DRBD then reports success for the writes that only the local disk has, so the VM
+ * must have been halted. A failure is only logged.
+ */
+void domain_abandon_io(struct domain *domain, const struct domain_mirrors *mirrors,
+	const struct deadline *deadline);
+
+/*
  * For a running VM: promotes the resource with this number if it is `wanted`, or else demotes it.
  * `ret_pending`: DRBD may yet make it primary.
  */

@@ -65,6 +65,13 @@ bool drbd_has_data(const struct drbd *drbd)
 	return all;
 }
 
+bool drbd_has_closed_connection(const struct drbd *drbd)
+{
+	return !drbd->peers || drbd->peer[0].connection == DRBD_STANDALONE ||
+	       strcmp(drbd->peer[0].state, "WFConnection") == 0 ||
+	       strcmp(drbd->peer[0].state, "Connecting") == 0;
+}
+
 bool drbd_is_only_copy(const struct drbd *drbd)
 {
 	bool mirrored = false, only = false;

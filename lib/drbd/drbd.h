@@ -100,6 +100,12 @@ const struct drbd_peer *drbd_good_peer(const struct drbd *drbd);
 bool drbd_has_data(const struct drbd *drbd);
 
 /*
+ * True once DRBD 8.4 has finished with a lost connection, and has written its metadata. Until then
+ * a change by drbdsetup would wait for a disk that hangs, and block every other drbdsetup.
+ */
+bool drbd_has_closed_connection(const struct drbd *drbd);
+
+/*
  * True if this node has the only UpToDate copy of a volume that a peer is to have, too, as far as
  * can be seen.
  */

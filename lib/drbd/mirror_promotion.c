@@ -87,10 +87,15 @@ static int find_facts(struct mirror *mirror, const struct mirror_wish *wish,
 
 bool mirror_isolate_diskless(struct mirror *mirror, const struct deadline *deadline)
 {
-	if (mirror_is_9(mirror) || !replica_must_stand_alone(&mirror->drbd))
+	const struct drbd *drbd = &mirror->drbd;
+
+	if (mirror_is_9(mirror) || !replica_must_stand_alone(drbd))
 		return false;
-	if (mirror->drbd.peer[0].connection != DRBD_STANDALONE &&
-		mirror_disconnect(mirror, deadline) < 0)
+	/* A Failed disk still gets DRBD's metadata, and may hang. */
+	if (drbd->peer[0].connection == DRBD_STANDALONE ||
+		(drbd->disk == DRBD_FAILED && !drbd_has_closed_connection(drbd)))
+		return true;
+	if (mirror_disconnect(mirror, deadline) < 0)
 		log_line(LOG_WARNING, "cannot disconnect the diskless DRBD resource '%s': %s",
 			mirror->resource, mirror->why);
 	return true;

@@ -483,6 +483,15 @@ int mirror_outdate_volumes(struct mirror *mirror, const struct deadline *deadlin
 	return r;
 }
 
+int mirror_resume_io(struct mirror *mirror, const struct deadline *deadline)
+{
+	int r = 0;
+
+	for (int i = 0; i < mirror->drbd.volumes && r == 0; i++)
+		r = run_for_volume(mirror, "resume-io", i, QUICK(mirror, deadline));
+	return r;
+}
+
 int mirror_down(struct mirror *mirror, const struct deadline *deadline)
 {
 	return run_drbdsetup(mirror, "down", mirror->resource, deadline);

@@ -198,8 +198,8 @@ static void advise_on_split(const struct drbd *drbd, const struct drbd_peer *pee
 static bool awaits_fencing(const struct drbd *drbd)
 {
 	return drbd->suspension & DRBD_SUSPENDED_FENCING ||
-	       (drbd->suspended && !drbd->suspension && drbd->peers &&
-		       drbd->peer[0].disk == DRBD_DUNKNOWN);
+	       (drbd->suspended && !drbd->suspension && drbd->disk >= DRBD_CONSISTENT &&
+		       drbd->peers && drbd->peer[0].disk == DRBD_DUNKNOWN);
 }
 
 void mirror_verdict_advice(

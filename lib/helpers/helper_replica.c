@@ -44,24 +44,13 @@ static enum replica_reply confirm_sync(void)
 	return REPLY_YES;
 }
 
-/*
- * DRBD writes its metadata before it reaches these states. On a disk that hangs, drbdsetup would
- * hang too, and block every other drbdsetup of this host.
- */
-static bool has_closed_connection(const struct drbd *drbd)
-{
-	return !drbd->peers || drbd->peer[0].connection == DRBD_STANDALONE ||
-	       strcmp(drbd->peer[0].state, "WFConnection") == 0 ||
-	       strcmp(drbd->peer[0].state, "Connecting") == 0;
-}
-
 static enum replica_reply outdate(enum replica_request request)
 {
 	struct deadline now = deadline_in(0);
 	char name[DRBD_NAME_MAX + 8];
 	auto_close int lock = -1;
 	enum replica_reply reply;
-	int r = await_state(has_closed_connection);
+	int r = await_state(drbd_has_closed_connection);
 	bool is_outdated;
 
 	reply = r < 0 ? REPLY_SILENT : replica_judge_outdate(r ? &mirror.drbd : NULL, request);
@@ -72,7 +61,7 @@ static enum replica_reply outdate(enum replica_request request)
 	lock = state_lock(name, &now);
 	if (lock == -ETIMEDOUT || replica_proof_revoke(mirror.resource, &deadline) < 0)
 		return REPLY_SILENT;
-	is_outdated = has_closed_connection(&mirror.drbd) &&
+	is_outdated = drbd_has_closed_connection(&mirror.drbd) &&
 		      mirror_outdate_volumes(&mirror, deadline_within_part(&deadline, 2)) == 0;
 	/* Without the trust the replica is not promoted, unless its metadata allows that. */
 	if (mirror_look(&mirror, false, &deadline) != 1 ||

@@ -109,6 +109,14 @@ setup() {
 	on b test ! -e /run/relevo/trust-unmanaged
 }
 
+@test "a resync also ends the trust while the local ringd does not answer" {
+	lab run b kill_and_wait -STOP -x ringd
+	on b $HANDLER before-resync-target
+	lab run b kill_and_wait -CONT -x ringd
+	cut_link
+	is_unverified b
+}
+
 @test "a peer without ringd is barred by the constraint, and a restart of ringd costs no trust" {
 	lab run b kill_and_wait -KILL -x ringd
 	cut_link

@@ -42,8 +42,8 @@ install_stand_ins() {
 	export PATH=/run/tools:$PATH
 }
 
-set_replica() { # NUMBER STATE
-	printf '%127s\n' "$1: $2 C r-----" | dd of=$STAND_INS/drbd bs=128 seek="$1" conv=notrunc status=none
+set_replica() { # NUMBER STATE [s, for suspended I/O]
+	printf '%127s\n' "$1: $2 C ${3-r}-----" | dd of=$STAND_INS/drbd bs=128 seek="$1" conv=notrunc status=none
 }
 
 replica_is() { # NUMBER WORDS

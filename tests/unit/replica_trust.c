@@ -112,6 +112,9 @@ static void test_disconnection(void)
 {
 	ok(replica_must_stand_alone(parse(ALONE("Diskless/DUnknown"))),
 		"a diskless secondary does not wait for its peer");
+	ok(!replica_must_stand_alone(parse(ALONE("Diskless/DUnknown") LINE(
+		   1, "cs:WFConnection ro:Secondary/Unknown ds:UpToDate/DUnknown C r-----"))),
+		"a resource that still has a good volume may connect");
 	ok(!replica_must_stand_alone(parse(IDLE("Diskless/UpToDate"))),
 		"... but keeps a connection that it has");
 	ok(!replica_must_stand_alone(parse(

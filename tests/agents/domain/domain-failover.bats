@@ -40,6 +40,10 @@ start() { # NUMBER [VARIABLE...]
 		OCF_RESKEY_hypervisor=test:///default "${@:2}"
 }
 
+stop() { # NUMBER MIRRORS
+	call domain "web-0$1" stop OCF_RESKEY_{config="$STAND_INS/web-0$1.xml",mirrors="$2",hypervisor=test:///default}
+}
+
 end_failover() {
 	sed -i 's/^at=.*/at=0/' /run/relevo/failover
 }
@@ -182,10 +186,39 @@ is_refused() {
 	set_replica 1 "cs:StandAlone ro:Secondary/Unknown ds:Diskless/Outdated"
 	cp "$STAND_INS/drbd" "$STAND_INS/demoted"
 	set_replica 1 "cs:WFConnection ro:Primary/Unknown ds:Failed/Outdated"
-	call domain web-01 stop OCF_RESKEY_{config="$STAND_INS/web-01.xml",mirrors=web-01,hypervisor=test:///default}
+	stop 1 web-01
 	[ "$(count_calls 'drbdadm disconnect')" = 1 ]
 	set_replica 1 "cs:Connected ro:Secondary/Secondary ds:UpToDate/Diskless"
 	is_refused
+}
+
+@test "a Failed disk is disconnected only after DRBD has closed the connection, because it may hang" {
+	write_script /run/tools/drbdadm <<<"echo \"drbdadm \$3\" >>$CALLS"
+	observe NetworkFailure Secondary/Unknown Failed/DUnknown
+	[ "$(count_calls drbdadm)" = 0 ]
+	observe WFConnection Secondary/Unknown Failed/DUnknown
+	[ "$(count_calls 'drbdadm disconnect')" = 1 ]
+}
+
+@test "a stop ends the suspended I/O of a primary without data, but not that which waits for a fencing" {
+	local disk
+	write_script /run/tools/drbdsetup <<-END
+		echo "drbdsetup \$1" >>$CALLS
+		[ "\$1" = secondary ] || exec /usr/sbin/drbdsetup "\$@"
+		cp $STAND_INS/demoted $STAND_INS/drbd
+	END
+	cp "$STAND_INS/drbd" "$STAND_INS/demoted"
+	for disk in UpToDate:0 Inconsistent:1; do
+		set_replica 1 "cs:WFConnection ro:Primary/Unknown ds:${disk%:*}/DUnknown" s
+		stop 1 web-01
+		[ "$(count_calls 'drbdsetup resume-io')" = "${disk#*:}" ]
+	done
+}
+
+@test "the stop of a VM whose parameter names the disk of another VM leaves that disk primary" {
+	start 1
+	stop 2 web-01
+	replica_is 1 ro:Primary
 }
 
 @test "without ringd the start of a resync costs no trust, because nobody would confirm its end" {
