@@ -26,6 +26,11 @@ setup_file() {
 }
 
 # bats test_tags=night
+@test "a sync target that loses its source acknowledges no write, and its VM restarts on the source" {
+	sync_target_loses_source
+}
+
+# bats test_tags=night
 @test "the VM fails over when its host loses power" {
 	primary_fails
 }

@@ -89,17 +89,17 @@ file_disk() { # [MORE [DRIVER-OPTIONS]]
 	refused "'kvm-03', the third host" add web $IMAGE
 }
 
-@test "with DRBD 8.4 a resource gets the handler for resyncs, unless it would replace a common one" {
+@test "with DRBD 8.4 a resource gets the settings that protect its data, whatever the common section has" {
 	use_drbd 8.4.11
 	echo "resource r0 { $VOLUME $HOSTS }" >/etc/drbd.d/r0.res
 	plan add db $IMAGE
-	has "$(input ^relevo_drbd_write)" 'before-resync-target || true'
+	has "$(input ^relevo_drbd_write)" 'before-resync-target || true"' 'on-no-data-accessible suspend-io'
 	has "$(cat plan)" 'influence="false"'
 	cp /etc/drbd.d/global_common.conf common
-	echo 'common { handlers { before-resync-target snapshot.sh; } }' >/etc/drbd.d/global_common.conf
+	echo 'common { disk { on-io-error pass_on; } handlers { before-resync-target snapshot.sh; } }' >/etc/drbd.d/global_common.conf
 	plan add db $IMAGE
 	cp common /etc/drbd.d/global_common.conf
-	lacks "$(input ^relevo_drbd_write)" before-resync-target
+	has "$(input ^relevo_drbd_write)" 'before-resync-target || true; snapshot.sh"' 'on-io-error detach'
 }
 
 @test "options that can cost data come only from a named model, also beside LINSTOR's files" {

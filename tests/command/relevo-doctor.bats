@@ -324,7 +324,7 @@ on_node() { # finds|finds_alone CHECK WORDS
 	run -0 doctor
 	sed -i '0,/disk { fencing.*/s///' "second one.res"
 	finds drbd-fencing "DRBD resource 'r2' has neither a fencing policy nor a quorum"
-	[[ $output == *" && drbdadm -c '$PWD/second one.res' adjust r2"* ]] || fail "$output"
+	[[ $output == *" && drbdadm -c '$PWD/second one.res' disk-options r2"* ]] || fail "$output"
 	parameter r2 drbdconf "$PWD/r.res"
 	finds drbd-resource "DRBD's configuration on 'a' has no resource 'r2', which cluster resource 'r2' needs"
 	echo '}' >>r.res
@@ -406,9 +406,13 @@ assert report["findings"] == [] and [hint["check"] for hint in report["hints"]] 
 	rm /etc/ups/upsmon.conf
 }
 
-# The command changes the file, but no DRBD runs here that drbdadm could adjust.
+# The commands that doctor has printed for these resources, up to the step that needs a running DRBD.
+print_edits() { # PATTERN
+	sed -n "/^  run:  sed .* dump $1 /{ s/^  run:  //; s/ && drbdadm -c [^&]*-options r.\$//; p }" <<<"$output"
+}
+
 edit() {
-	sed -n "s|^  run:  \(.*\) && drbdadm -c $PWD/r.res adjust r1\$|\1|p" <<<"$output" >mend.sh
+	print_edits r1 >mend.sh
 	[ -s mend.sh ] || fail "no command in: $output"
 	sh -e mend.sh
 	run -0 doctor
@@ -419,7 +423,8 @@ edit() {
 	on_node true
 	sed -i /before-resync-target/d r.res
 	run doctor
-	sed -n 's/^  run:  \(.*before-resync.*\) && drbdadm .*/\1/p' <<<"$output" | sh -e
+	[[ $output != *adjust* ]] || fail "$output"
+	print_edits r. | sh -e
 	drbdadm -c r.res dump r1 | grep -F 'mirror-fence-peer before-resync-target || true"'
 	run doctor
 	[[ $output != *drbd-resync-handler* ]] || fail "$output"
@@ -432,7 +437,7 @@ edit() {
 	a_node
 	sed -i '/handlers {/,/}/d' r.res
 	on_node finds drbd-handler "DRBD resource 'r2' has no fence-peer handler"
-	sed -n 's/^  run:  \(.*\) && drbdadm .*/\1/p' <<<"$output" | sh -e
+	print_edits r. | sh -e
 	run -0 doctor
 }
 
@@ -440,13 +445,39 @@ edit() {
 	a_node
 	sed -i '/before-resync-target/d; s/^}/ }/' r.res
 	on_node finds drbd-resync-handler "DRBD resource 'r1'"
-	sed -n 's/^  run:  \(.*\) && drbdadm .* adjust r1$/\1/p' <<<"$output" | sh -e
+	print_edits r1 | sh -e
 	[ "$(grep -c before-resync-target r.res)" = 1 ]
 	sed -i 's/[a-z-]* *"[^"]*mirror-fence-peer[^;]*;//' r.res # drbdadm does not show an empty section
 	cp r.res before
 	finds drbd-handler "DRBD resource 'r1'"
-	run -1 sh -c "$(sed -n 's/^  run:  \(.*\) && drbdadm .* adjust r1$/\1/p' <<<"$output")"
+	run -1 sh -c "$(print_edits r1)"
 	cmp r.res before
+}
+
+@test "a command fails and changes nothing if it misses its option, and spares the next resource's first line" {
+	a_node
+	sed -i 's/mirror-fence-peer fence-peer/crm-fence-peer.sh/' r.res
+	cp r.res stock
+	sed -i 's/\bfence-peer "/fence-peer\n"/' r.res
+	cp r.res before
+	on_node finds drbd-handler "DRBD resource 'r1'"
+	run -1 sh -c "$(print_edits r1)"
+	cmp r.res before
+	{ sed '/^resource r2/,$d' stock && sed -n '/^resource r2/,$p' stock | paste -s; } >r.res
+	finds drbd-handler "DRBD resource 'r1'"
+	print_edits r1 | sh -e
+	[ "$(grep -c crm-fence-peer r.res)" = 1 ]
+}
+
+@test "DRBD must detach a disk after an error, and suspend the I/O of a VM that has no data" {
+	a_node
+	sed -i '0,/disk { /s//&on-io-error pass_on; /' r.res
+	on_node finds drbd-error-policy "DRBD resource 'r1' keeps a disk after an error"
+	edit
+	sed -i '0,/options {.*/s///' r.res
+	finds drbd-error-policy "DRBD resource 'r1' acknowledges pending writes"
+	[[ $output == *"resource-options r1"* ]]
+	edit
 }
 
 @test "a guest that is barred from its replica's host does not restart that replica when the peer returns" {
@@ -471,7 +502,7 @@ edit() {
 	a_node 9.1.7
 	sed -i 's/disk { fencing.*//; s/on a {/& node-id 0;/; s/on b {/& node-id 1;/' r.res
 	on_node finds drbd-fencing "DRBD resource 'r2' has neither a fencing policy nor a quorum"
-	sed -n 's/^  run:  \(.*\) && drbdadm -c .* adjust r[12]$/\1/p' <<<"$output" >mend.sh
+	print_edits r. >mend.sh
 	sh -e mend.sh
 	run -0 doctor
 	[ "$(grep -c 'net { fencing resource-and-stonith;' r.res)" = 2 ]

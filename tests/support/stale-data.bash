@@ -259,6 +259,27 @@ both_disks_fail() {
 	primary_disk_returns
 }
 
+# The write is pending when DRBD notices the cut. Only the Inconsistent disk has it.
+sync_target_loses_source() {
+	local target=$primary source=$secondary
+	write_marker
+	on "$target" sh -ec "drbdadm pause-sync $VM; drbdadm invalidate $VM" </dev/null
+	until_true 10 drbd_shows "$target" 'ro:Primary.*ds:Inconsistent/UpToDate'
+	lose_replication 100
+	# It stands in for the VM, and so is killed with QEMU.
+	on "$target" sh -c "dd if=/dev/zero of=\$(drbdadm sh-dev $VM) bs=4096 seek=101 count=1 oflag=direct status=none &
+		until grep -q cs:WFConnection /proc/drbd; do sleep 0.1; done
+		grep ' s[-a-z]\{5\}\$' /proc/drbd && kill -KILL \$!" </dev/null
+	until_true 20 drbd_shows "$source" ro:Primary
+	await_writes "$source"
+	is_on "$target" || fail "$target was fenced"
+	lose_replication 0
+	on "$target" drbdadm resume-sync $VM </dev/null || true # unless the cluster has restarted the resource
+	until_true 30 drbd_shows "$source" 'cs:Connected .*ds:UpToDate/UpToDate'
+	on "$source" crm_resource --cleanup --resource $VM-mirrors --node "$target" </dev/null
+	no_write_is_lost
+}
+
 primary_fails() {
 	write_marker
 	switch_off "$primary"

@@ -22,6 +22,9 @@
 
 #define HANDLER "/usr/lib/drbd/mirror-fence-peer"
 
+/* An older release fails for this event, and DRBD would then disconnect. */
+#define RESYNC_COMMAND HANDLER " before-resync-target || true"
+
 /* Options that depend on each other. The defaults apply only if none of them is configured. */
 struct option_group {
 	const char *section, *names, *defaults;
@@ -44,10 +47,9 @@ static const struct option_group option_groups[] = {
 		NULL },
 	{ "disk", DRBD_RESYNC_NAMES, DRBD_RESYNC_OPTIONS("\n\t\t") },
 	{ "disk",
-		"on-io-error disk-timeout al-extents al-updates "
+		"disk-timeout al-extents al-updates "
 		"read-balancing discard-zeroes-if-aligned rs-discard-granularity disable-write-same",
 		NULL },
-	{ "options", "on-no-data-accessible", NULL },
 	{ "startup", "wfc-timeout degr-wfc-timeout outdated-wfc-timeout", NULL },
 	{ "handlers",
 		"split-brain initial-split-brain out-of-sync local-io-error pri-lost pri-lost-after-sb "
@@ -61,6 +63,11 @@ static const struct option_group risky_groups[] = {
 		"on-congestion congestion-fill congestion-extents after-sb-0pri after-sb-1pri after-sb-2pri",
 		NULL },
 	{ "disk", "disk-barrier disk-flushes disk-drain md-flushes", NULL },
+};
+
+static const struct option_group error_options_9[] = {
+	{ "disk", "on-io-error", NULL },
+	{ "options", "on-no-data-accessible", NULL },
 };
 
 static const struct option_group quorum_options = { "options",
@@ -104,6 +111,33 @@ static void write_group(
 		fprintf(to, "\t\t%s\n", group->defaults);
 }
 
+/*
+ * What DRBD 8.4 needs for the guarantee of docs/drbd.md, whatever the model or <common> has. With
+ * pass_on, one error makes the current replica Inconsistent, and an Outdated peer overwrites it.
+ * Without suspend-io, a sync target that loses its source reports its pending writes as done.
+ */
+static void write_guarantee(
+	FILE *to, const char *section, const xmlNode *model, const xmlNode *common)
+{
+	const char *on_error = drbd_config_option(model, "disk", "on-io-error");
+	const char *inherited = drbd_section_option(common, section, "before-resync-target");
+	const char *command = RESYNC_COMMAND;
+
+	if (!*on_error)
+		on_error = drbd_section_option(common, "disk", "on-io-error");
+	if (strcmp(section, "disk") == 0)
+		fprintf(to, "\t\ton-io-error %s;\n",
+			strcmp(on_error, "call-local-io-error") == 0 ? on_error : "detach");
+	if (strcmp(section, "options") == 0)
+		fputs("\t\ton-no-data-accessible suspend-io;\n", to);
+	if (strcmp(section, "handlers") != 0 || strstr(inherited, "mirror-fence-peer"))
+		return;
+	/* A command in <common>, such as an LVM snapshot, stays in effect. */
+	if (*inherited)
+		command = arena_printf(RESYNC_COMMAND "; %s", inherited);
+	fprintf(to, "\t\tbefore-resync-target %s;\n", format_value(command, true));
+}
+
 /* Two hosts need fencing, because neither has a majority alone. */
 static void write_protection(FILE *to, const char *section, const struct new_drbd *mirror,
 	const xmlNode *common, bool is_version_9)
@@ -123,15 +157,14 @@ static void write_protection(FILE *to, const char *section, const struct new_drb
 		fputs("\t\tfence-peer \"" HANDLER " fence-peer\";\n\t\tunfence-peer \"" HANDLER
 		      " unfence-peer\";\n",
 			to);
-	/*
-	 * An older release fails for this event, and DRBD would then disconnect. A command in
-	 * <common>, such as an LVM snapshot, stays in effect, and doctor says how to extend it.
-	 */
-	if (!is_version_9 && strcmp(section, "handlers") == 0 &&
-		!*drbd_section_option(common, section, "before-resync-target"))
-		fputs("\t\tbefore-resync-target \"" HANDLER " before-resync-target || true\";\n",
-			to);
-	if (!is_version_9 || strcmp(section, "options") != 0)
+	if (!is_version_9) {
+		write_guarantee(to, section, mirror->model, common);
+		return;
+	}
+	for (size_t i = 0; i < ARRAY_SIZE(error_options_9); i++)
+		if (strcmp(error_options_9[i].section, section) == 0)
+			write_group(to, &error_options_9[i], mirror->model, common);
+	if (strcmp(section, "options") != 0)
 		return;
 	fputs("\t\tauto-promote no;\n", to);
 	if (has_tiebreaker) {

@@ -9,6 +9,7 @@ resource r1 {
 	device /dev/drbd1;
 	disk /dev/vg/r1;
 	meta-disk internal;
+	options { on-no-data-accessible suspend-io; }
 	net { protocol C; ping-int 2; ping-timeout 20; timeout 15; ko-count 28; max-buffers 32000; verify-alg sha256; cram-hmac-alg sha256; shared-secret <SECRET>; }
 	disk { fencing resource-and-stonith; resync-rate 100M; c-fill-target 3M; c-min-rate 20M; c-max-rate 500M; }
 	handlers {
@@ -23,6 +24,7 @@ resource r2 {
 	device /dev/drbd2;
 	disk /dev/vg/r2;
 	meta-disk internal;
+	options { on-no-data-accessible suspend-io; }
 	net { protocol C; ping-int 2; ping-timeout 20; timeout 15; ko-count 28; max-buffers 32000; verify-alg sha256; cram-hmac-alg sha256; shared-secret <SECRET>; }
 	disk { fencing resource-and-stonith; resync-rate 100M; c-fill-target 3M; c-min-rate 20M; c-max-rate 500M; }
 	handlers {
@@ -37,6 +39,7 @@ resource r3 {
 	device /dev/drbd3;
 	disk /dev/vg/r3;
 	meta-disk internal;
+	options { on-no-data-accessible suspend-io; }
 	net { protocol C; ping-int 2; ping-timeout 20; timeout 15; ko-count 28; max-buffers 32000; verify-alg sha256; cram-hmac-alg sha256; shared-secret <SECRET>; }
 	disk { fencing resource-and-stonith; resync-rate 100M; c-fill-target 3M; c-min-rate 20M; c-max-rate 500M; }
 	handlers {
@@ -51,6 +54,7 @@ resource r4 {
 	device /dev/drbd4;
 	disk /dev/vg/r4;
 	meta-disk internal;
+	options { on-no-data-accessible suspend-io; }
 	net { protocol C; ping-int 2; ping-timeout 20; timeout 15; ko-count 28; max-buffers 32000; verify-alg sha256; cram-hmac-alg sha256; shared-secret <SECRET>; }
 	disk { fencing resource-and-stonith; resync-rate 100M; c-fill-target 3M; c-min-rate 20M; c-max-rate 500M; }
 	handlers {

@@ -513,6 +513,13 @@ const struct doctor_check doctor_checks[] = {
 		check_drbd_resync_handler,
 	},
 	{
+		"drbd-error-policy",
+		SEVERITY_WARNING,
+		"DRBD continues on a replica that has a disk error, or has lost its sync source.",
+		"Acknowledged writes can be lost in the next resync.",
+		check_drbd_error_policy,
+	},
+	{
 		"drbd-primaries",
 		SEVERITY_WARNING,
 		"DRBD always allows two primaries.",

@@ -15,8 +15,10 @@
 #include "base/host_name.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/quote.h"
+#include "cli/words.h"
 #include "cluster/constraints.h"
 #include "cluster/node_status.h"
 #include "cluster/replica_state.h"
@@ -92,9 +94,35 @@ struct option {
 };
 
 /*
- * Suggests the command that sets options in the resource's file. It replaces the old value, inserts
- * the option at the start of the section, or adds the section after the resource's first line.
- * `options` ends with an empty entry.
+ * Writes the arguments with which sed edits the resource that begins in `line`. They replace the
+ * old value, insert the option at the start of the section, or add the section. They add no line,
+ * which would shift the line numbers in the commands for other resources.
+ */
+static void write_edits(FILE *to, const xmlNode *resource, const char *line, const char *section,
+	const struct option *options)
+{
+	bool has_section = drbd_config_section(resource, section) != NULL;
+
+	fprintf(to, " -e '%s,$!b' -e '%s!{" NEXT_SECTION ",$b}'", line, line);
+	if (!has_section)
+		fprintf(to, " -e '%ss@{@& %s {", line, section);
+	for (; options->name; options++)
+		if (!has_section)
+			fprintf(to, " %s %s;", options->name, options->value);
+		else if (*drbd_section_option(resource, section, options->name))
+			fprintf(to, " -e 's@\\(^\\|[^-]\\)\\b%s *[^;]*;@\\1%s %s;@'", options->name,
+				options->name, options->value);
+		else
+			fprintf(to, " -e 's@\\b%s\\s*{@& %s %s;@'", section, options->name,
+				options->value);
+	if (!has_section)
+		fputs(" }@'", to);
+}
+
+/*
+ * Suggests the command that sets options in the resource's file. It undoes the edit unless drbdadm
+ * then shows each option, because DRBD calls no handler while a file cannot be parsed. `options`
+ * ends with an empty entry.
  */
 static void set_options(struct doctor *doctor, const xmlNode *resource, const char *section,
 	const struct option *options)
@@ -104,35 +132,32 @@ static void set_options(struct doctor *doctor, const xmlNode *resource, const ch
 	auto_free char *quoted = path ? shell_quote(path) : NULL;
 	auto_free char *name = shell_quote(xml_get(resource, "name"));
 	auto_free char *drbdadm = write_drbdadm(xml_get(resource->parent, "file"));
-	auto_free char *edits = NULL;
-	bool has_section = drbd_config_section(resource, section) != NULL;
+	auto_free char *command = NULL;
+	const char *settings = "";
+	int count = 0;
 	size_t size;
 	FILE *to;
 
-	if (!quoted || !(to = open_memstream(&edits, &size)))
+	if (!quoted || !(to = open_memstream(&command, &size)))
 		return;
-	/* A new line would shift the line numbers in the commands for other resources. */
-	if (!has_section)
-		fprintf(to, " -e '%ss@{@& %s {", line + 1, section);
-	for (; options->name; options++)
-		if (!has_section)
-			fprintf(to, " %s %s;", options->name, options->value);
-		else if (*drbd_section_option(resource, section, options->name))
-			fprintf(to,
-				" -e '%s," NEXT_SECTION "s@\\(^\\|[^-]\\)\\b%s *[^;]*;@\\1%s %s;@'",
-				line + 1, options->name, options->name, options->value);
-		else
-			fprintf(to, " -e '%s," NEXT_SECTION "s@\\b%s\\s*{@& %s %s;@'", line + 1,
-				section, options->name, options->value);
-	if (!has_section)
-		fputs(" }@'", to);
+	fputs("sed -i~", to);
+	write_edits(to, resource, line + 1, section, options);
+	fprintf(to, " %s && { %s dump %s | tr -s ' ' | grep -cF", quoted, drbdadm, name);
+	for (; options->name; options++, count++) {
+		fprintf(to, " -e ' %s %s;'", options->name, options->value);
+		settings = arena_printf("%s %s %s;", settings, options->name, options->value);
+	}
+	fprintf(to, " | grep -qx %d || ! mv %s~ %s; }", count, quoted, quoted);
+	/* DRBD reads the handlers at each call. `adjust` would also attach, connect or bring up. */
+	if (strcmp(section, "handlers") != 0)
+		fprintf(to, " && %s %s-options %s", drbdadm,
+			strcmp(section, "options") == 0 ? "resource" : section, name);
 	if (fclose(to) != 0)
 		err(EXIT_REFUSED, "relevo");
-	doctor_advise(doctor, "on each node of the DRBD resource, or copy the file from here");
-	/* DRBD calls no handler of any resource while a file cannot be parsed. */
-	doctor_shell(doctor,
-		"sed -i~%s %s && { %s dump %s >/dev/null || ! mv %s~ %s; } && %s adjust %s", edits,
-		quoted, drbdadm, name, quoted, quoted, drbdadm, name);
+	doctor_advise(doctor,
+		"set `%s {%s }` with this command, or by hand if it fails; then run `relevo doctor` on the resource's other hosts, whose files may differ",
+		section, settings);
+	doctor_shell(doctor, "%s", command);
 }
 
 /* DRBD 9 has the policy in the section net, 8.4 in disk. */
@@ -245,6 +270,49 @@ static void find_resync_handler(
 void check_drbd_resync_handler(struct doctor *doctor)
 {
 	each_mirror(doctor, find_resync_handler);
+}
+
+/* True if the agent of a VM promotes this DRBD resource, and so can end its suspended I/O. */
+static bool is_promoted_by_vm(const struct doctor *doctor, const char *name)
+{
+	const char *const ours[] = { "ocf:relevo:domain", NULL };
+
+	for (const xmlNode *node = cib_next_primitive(doctor->cib, NULL); node;
+		node = cib_next_primitive(doctor->cib, node))
+		if (cib_is_agent(node, ours) &&
+			words_contain(words_split(cib_parameter(node, "mirrors")), name))
+			return true;
+	return false;
+}
+
+static void find_error_policy(struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource)
+{
+	const char *on_error = drbd_config_option(resource, "disk", "on-io-error");
+	const char *on_no_data = drbd_config_option(resource, "options", "on-no-data-accessible");
+	const char *name = xml_get(resource, "name");
+
+	(void)mirror;
+	if (!resource || xml_child(resource, "connection"))
+		return;
+	if (strcmp(on_error, "pass_on") == 0) {
+		doctor_find(doctor,
+			"DRBD resource '%s' keeps a disk after an error, and an Outdated peer can then overwrite it",
+			name);
+		set_options(doctor, resource, "disk",
+			(struct option[]){ { "on-io-error", "detach" }, { 0 } });
+	}
+	if (strcmp(on_no_data, "suspend-io") != 0 && is_promoted_by_vm(doctor, name)) {
+		doctor_find(doctor,
+			"DRBD resource '%s' acknowledges pending writes if it loses its sync source (upgrade both hosts first)",
+			name);
+		set_options(doctor, resource, "options",
+			(struct option[]){ { "on-no-data-accessible", "suspend-io" }, { 0 } });
+	}
+}
+
+void check_drbd_error_policy(struct doctor *doctor)
+{
+	each_mirror(doctor, find_error_policy);
 }
 
 static void find_unidentified_peer(

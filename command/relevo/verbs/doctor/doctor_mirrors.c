@@ -189,13 +189,19 @@ static void find_influence(
 			top_id(guest), name);
 		snprintf(xml, sizeof(xml), "<rsc_colocation id=\"%s\" influence=\"false\"/>",
 			xml_get(node, "id"));
-		doctor_command(doctor, "cibadmin", "--modify", "--xml-text", xml, NULL);
+		if (cib_schema_is_2_1(doctor->cib, true))
+			doctor_command(doctor, "cibadmin", "--modify", "--xml-text", xml, NULL);
+		else
+			doctor_command(doctor, "crm_resource", "--resource", top_id(guest),
+				"--meta", "--set-parameter", "critical", "--parameter-value",
+				"false", NULL);
 	}
 }
 
+/* Pacemaker 2.1 has the setting, even if the CIB's schema is too old for `influence`. */
 void check_mirror_influence(struct doctor *doctor)
 {
-	if (cib_schema_is_2_1(doctor->cib, true))
+	if (cib_has_feature_set(doctor->cib, 3, 7, 0))
 		mirror_each_guest(doctor, find_influence);
 }
 
