@@ -133,7 +133,7 @@ static void set_options(struct doctor *doctor, const xmlNode *resource, const ch
 	auto_free char *name = shell_quote(xml_get(resource, "name"));
 	auto_free char *drbdadm = write_drbdadm(xml_get(resource->parent, "file"));
 	auto_free char *command = NULL;
-	const char *settings = "";
+	const char *settings = "", *arguments = "";
 	int count = 0;
 	size_t size;
 	FILE *to;
@@ -146,12 +146,16 @@ static void set_options(struct doctor *doctor, const xmlNode *resource, const ch
 	for (; options->name; options++, count++) {
 		fprintf(to, " -e ' %s %s;'", options->name, options->value);
 		settings = arena_printf("%s %s %s;", settings, options->name, options->value);
+		arguments = arena_printf("%s --%s=%s", arguments, options->name, options->value);
 	}
 	fprintf(to, " | grep -qx %d || ! mv %s~ %s; }", count, quoted, quoted);
-	/* DRBD reads the handlers at each call. `adjust` would also attach, connect or bring up. */
+	/*
+	 * DRBD reads the handlers at each call. `adjust` would also attach, connect or bring up,
+	 * and the commands for one section do not pass on the file's options.
+	 */
 	if (strcmp(section, "handlers") != 0)
-		fprintf(to, " && %s %s-options %s", drbdadm,
-			strcmp(section, "options") == 0 ? "resource" : section, name);
+		fprintf(to, " && %s %s-options%s %s", drbdadm,
+			strcmp(section, "options") == 0 ? "resource" : section, arguments, name);
 	if (fclose(to) != 0)
 		err(EXIT_REFUSED, "relevo");
 	doctor_advise(doctor,
