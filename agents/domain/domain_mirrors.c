@@ -112,8 +112,8 @@ static bool read_note(struct domain_mirrors *ret, const char *name, char text[NO
 	       !parse_names(ret, DOMAIN_MIRRORS_NOTED);
 }
 
-/* True if a VM's resource has noted this DRBD resource on this host. */
-static bool is_noted(const char *resource)
+/* True if a VM's state other than `name` has noted this DRBD resource on this host. */
+static bool is_noted_by_other(const char *resource, const char *name)
 {
 	DIR *directory = opendir(STATE_DIR);
 	const struct dirent *entry;
@@ -125,25 +125,23 @@ static bool is_noted(const char *resource)
 		return false;
 	while (!found && (entry = readdir(directory)))
 		found = strncmp(entry->d_name, "domain-", strlen("domain-")) == 0 &&
+			strcmp(entry->d_name, name) != 0 &&
 			read_note(&noted, entry->d_name, text) && find_name(&noted, resource) >= 0;
 	closedir(directory);
 	return found;
 }
 
-/*
- * Fills the mirrors of the state called `name`, or those of the parameters if it has none. The
- * parameters may be a copy of another VM's, whose disks must stay primary.
- */
-static void recall_mirrors(struct domain_mirrors *ret, const struct domain_mirrors *mirrors,
-	const char *name, char text[NOTE_MAX])
+void domain_mirrors_find_own(
+	struct domain_mirrors *ret, const struct domain_mirrors *mirrors, const char *name)
 {
+	struct domain_mirrors noted;
+	char text[NOTE_MAX];
+	const struct domain_mirrors *all = read_note(&noted, name, text) ? &noted : mirrors;
+
 	*ret = (struct domain_mirrors){ .config = mirrors->config };
-	if (read_note(ret, name, text))
-		return;
-	ret->count = 0;
-	for (int i = 0; i < mirrors->count; i++)
-		if (!is_noted(mirrors->names[i]))
-			memcpy(ret->names[ret->count++], mirrors->names[i], DRBD_NAME_MAX);
+	for (int i = 0; i < all->count; i++)
+		if (!is_noted_by_other(all->names[i], name))
+			memcpy(ret->names[ret->count++], all->names[i], DRBD_NAME_MAX);
 }
 
 /*
@@ -179,13 +177,14 @@ static int close_window(
 int domain_mirrors_demote(struct domain *domain, const struct domain_mirrors *mirrors,
 	const char *name, const char *instance, const struct deadline *deadline)
 {
-	struct domain_mirrors recalled;
+	struct domain_mirrors own, noted = { .config = mirrors->config };
 	char text[NOTE_MAX];
 	int r;
 
-	recall_mirrors(&recalled, mirrors, name, text);
-	domain_abandon_io(domain, &recalled, deadline_within_part(deadline, 4));
-	r = domain_demote_all(domain, &recalled, deadline);
+	domain_mirrors_find_own(&own, mirrors, name);
+	domain_abandon_io(domain, &own, deadline_within_part(deadline, 4));
+	/* After a rename, the former id's state has the same note. */
+	r = domain_demote_all(domain, read_note(&noted, name, text) ? &noted : &own, deadline);
 	return r < 0 ? r : close_window(domain, instance, deadline);
 }
 

@@ -44,11 +44,17 @@ int domain_mirrors_reload(struct domain *domain, const struct domain_mirrors *mi
 bool domain_mirrors_are_due(const char *name);
 
 /*
+ * Fills the mirrors of the state called `name`, or without such a note those of the parameters.
+ * It omits those that another VM has noted, because the parameters may be a copy of that VM's.
+ */
+void domain_mirrors_find_own(
+	struct domain_mirrors *ret, const struct domain_mirrors *mirrors, const char *name);
+
+/*
  * After the guest has ended: makes the mirrors of the state called `name` secondary, or without
- * such a note those of the parameters that no other VM has noted, and closes what is open of the
- * instance's migration window. Tries again until the deadline, except if something holds a mirror
- * open (-EBUSY) or only root may read the instance's records (-EACCES). A window that cannot be
- * closed is only logged.
+ * such a note its own ones, and closes what is open of the instance's migration window.
+ * Tries again until the deadline, except if something holds a mirror open (-EBUSY) or only
+ * root may read the instance's records (-EACCES). A window that cannot be closed is only logged.
  */
 int domain_mirrors_demote(struct domain *domain, const struct domain_mirrors *mirrors,
 	const char *name, const char *instance, const struct deadline *deadline);

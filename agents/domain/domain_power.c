@@ -275,15 +275,16 @@ static bool halt_guest(struct domain *domain, const struct deadline *deadline)
 }
 
 /* A guest cannot end while DRBD holds its I/O, and must not see the result of that I/O. */
-static void release_suspended_guest(struct domain *domain, const struct deadline *deadline)
+static void release_suspended_guest(
+	struct domain *domain, const struct domain_mirrors *own, const struct deadline *deadline)
 {
 	struct deadline slice = deadline_part(deadline, 3);
 
-	if (!domain_waits_for_data(domain, &guest.mirrors, &slice) || !halt_guest(domain, &slice))
+	if (!domain_waits_for_data(domain, own, &slice) || !halt_guest(domain, &slice))
 		return;
 	log_line(LOG_WARNING, "halted guest '%s', because DRBD has no UpToDate disk for its I/O",
 		domain->name);
-	domain_abandon_io(domain, &guest.mirrors, &slice);
+	domain_abandon_io(domain, own, &slice);
 }
 
 /* Ends the guest by force: DOMAIN_DESTROYED, DOMAIN_KILLED or -errno. */
@@ -317,8 +318,7 @@ bool domain_is_deaf(struct domain *domain, const struct deadline *deadline)
 
 	return condition == DOMAIN_HALF_STARTED || condition == DOMAIN_MIGRATING ||
 	       condition == DOMAIN_IO_ERROR || condition == DOMAIN_CRASHED ||
-	       condition == DOMAIN_ENDED || domain_has_not_begun(&domain->evidence) ||
-	       domain_waits_for_data(domain, &guest.mirrors, deadline);
+	       condition == DOMAIN_ENDED || domain_has_not_begun(&domain->evidence);
 }
 
 /* True for a guest that has ended, and that nobody has removed yet. */
@@ -349,8 +349,8 @@ static int shut_down(struct domain *domain, const char *modes, const struct dead
 	return r;
 }
 
-int domain_end(struct domain *domain, const char *modes, bool at_once, long patience,
-	const struct deadline *deadline)
+int domain_end(struct domain *domain, const struct domain_mirrors *own, const char *modes,
+	bool at_once, long patience, const struct deadline *deadline)
 {
 	struct deadline asking = patience ? deadline_slice(deadline, patience) : *deadline;
 	struct deadline rest = deadline_reserve(deadline);
@@ -363,7 +363,7 @@ int domain_end(struct domain *domain, const char *modes, bool at_once, long pati
 		return DOMAIN_SHUT_DOWN;
 	/* Then the guest has ended, and only has to be removed. */
 	by_itself = domain_judge(&domain->evidence) == DOMAIN_ENDED;
-	release_suspended_guest(domain, &rest);
+	release_suspended_guest(domain, own, &rest);
 	r = destroy_guest(domain, &rest);
 	return r >= 0 && by_itself ? DOMAIN_SHUT_DOWN : r;
 }

@@ -10,6 +10,7 @@
 
 #include "base/deadline.h"
 #include "domain.h"
+#include "domain_mirror_names.h"
 
 /* Why libvirt does not start a guest. The reason's text says more. */
 enum domain_refusal {
@@ -34,7 +35,7 @@ int domain_resume(struct domain *domain, const struct deadline *deadline);
 /* Waits until the guest has ended; -ETIMEDOUT if it has not. */
 int domain_await_end(struct domain *domain, const struct deadline *deadline);
 
-/* True for a guest that cannot shut down: it is paused or not yet up, or DRBD has no data. */
+/* True for a guest that cannot react to a request to shut down, as it is paused or not yet up. */
 bool domain_is_deaf(struct domain *domain, const struct deadline *deadline);
 
 enum domain_end {
@@ -47,9 +48,10 @@ enum domain_end {
  * Ends the guest. Asks it to shut down by `modes` ("": as libvirt chooses), again
  * and again; after `patience` ms (0: any number), or when only the reserve of the deadline is left,
  * ends it by force; and without asking if `at_once`. An enum domain_end or -errno.
+ * `own` are the DRBD resources whose suspended I/O may be abandoned for that.
  */
-int domain_end(struct domain *domain, const char *modes, bool at_once, long patience,
-	const struct deadline *deadline);
+int domain_end(struct domain *domain, const struct domain_mirrors *own, const char *modes,
+	bool at_once, long patience, const struct deadline *deadline);
 
 /*
  * Writes the running guest's XML to the file at `path`, which must be there and describe this

@@ -17,7 +17,6 @@
 #include "drbd/mirror_promotion.h"
 #include "drbd/mirror_record.h"
 #include "drbd/refused_start.h"
-#include "drbd/replica_trust.h"
 
 /* How long something may hold a mirror open after its guest has ended, in ms. */
 #define DEMOTE_TIMEOUT 10000
@@ -110,7 +109,7 @@ static bool waits_for_data(struct mirror *mirror, const struct deadline *deadlin
 	mirror_record_give_minors(&record, mirror);
 	mirror->devices = 0;
 	return mirror_look(mirror, false, deadline) == 1 && drbd->role == DRBD_PRIMARY &&
-	       drbd->suspended && !replica_uptodate_volumes(drbd);
+	       drbd->suspended && drbd->disk < DRBD_UPTODATE;
 }
 
 bool domain_waits_for_data(struct domain *domain, const struct domain_mirrors *mirrors,
@@ -135,7 +134,7 @@ void domain_abandon_io(struct domain *domain, const struct domain_mirrors *mirro
 	for (int i = 0; i < mirrors->count; i++) {
 		struct mirror mirror = mirror_at(&promotion, i);
 
-		if (waits_for_data(&mirror, deadline) && mirror_resume_io(&mirror, deadline) < 0)
+		if (waits_for_data(&mirror, deadline) && mirror_abandon_io(&mirror, deadline) < 0)
 			log_line(LOG_WARNING,
 				"cannot end the suspended I/O of DRBD resource '%s': %s",
 				mirror.resource, mirror.why);

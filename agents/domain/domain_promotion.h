@@ -42,8 +42,8 @@ int domain_demote_all(struct domain *domain, const struct domain_mirrors *mirror
 	const struct deadline *deadline);
 
 /*
- * True if DRBD 8.4 has suspended the I/O of one of them, which has no UpToDate disk here
- * (on-no-data-accessible suspend-io). A process that waits for that I/O cannot exit.
+ * True if DRBD 8.4 has suspended the I/O of one of them, which has a volume without an UpToDate
+ * disk here (on-no-data-accessible suspend-io). A process that waits for that I/O cannot exit.
  */
 bool domain_waits_for_data(struct domain *domain, const struct domain_mirrors *mirrors,
 	const struct deadline *deadline);

@@ -483,10 +483,14 @@ int mirror_outdate_volumes(struct mirror *mirror, const struct deadline *deadlin
 	return r;
 }
 
-int mirror_resume_io(struct mirror *mirror, const struct deadline *deadline)
+int mirror_abandon_io(struct mirror *mirror, const struct deadline *deadline)
 {
+	static const char *const options[] = { "--force", NULL };
 	int r = 0;
 
+	/* While it is connected, DRBD keeps the reads that the peer has refused. */
+	if (drbd_is_connected(&mirror->drbd))
+		r = run_drbdadm(mirror, "disconnect", options, QUICK(mirror, deadline), NULL);
 	for (int i = 0; i < mirror->drbd.volumes && r == 0; i++)
 		r = run_for_volume(mirror, "resume-io", i, QUICK(mirror, deadline));
 	return r;

@@ -84,8 +84,8 @@ int mirror_outdate(struct mirror *mirror, const struct deadline *deadline);
 /* The same without DRBD's configuration, for the disks that were last read as better. */
 int mirror_outdate_volumes(struct mirror *mirror, const struct deadline *deadline);
 
-/* drbdsetup resume-io, for the volumes that were last read. */
-int mirror_resume_io(struct mirror *mirror, const struct deadline *deadline);
+/* Ends all I/O that DRBD 8.4 has suspended, by the state that was last read. It may disconnect. */
+int mirror_abandon_io(struct mirror *mirror, const struct deadline *deadline);
 
 /* drbdadm disconnect: leaves the resource StandAlone. */
 int mirror_disconnect(struct mirror *mirror, const struct deadline *deadline);

@@ -310,7 +310,6 @@ lone_host_is_edited() {
 }
 
 recover_without_primary() {
-	advises_recover "$secondary" "$primary"
 	HOST=$secondary relevo recover --without="$primary"
 	await_writes "$secondary"
 }
@@ -318,6 +317,7 @@ recover_without_primary() {
 recover_without_dead_host() {
 	write_marker
 	only_secondary_returns
+	advises_recover "$secondary" "$primary"
 	recover_without_primary
 	primary_returns
 }
@@ -328,6 +328,7 @@ recover_without_link() {
 	lose_replication 100
 	switch_on "$primary"
 	start_is_refused "$primary"
+	advises_recover "$secondary" "($A|$B)" # neither replica is known to be the better one
 	recover_without_primary
 	drbd_shows "$primary" 'ro:Secondary.*ds:Outdated/'
 	lose_replication 0

@@ -108,8 +108,9 @@ int main(void)
 		fake_clock_elapsed = row->spent;
 		exits_at = FOREVER;
 		events[0] = '\0';
-		same(domain_end(&domain, "", row->at_once, row->patience, &deadline), row->result,
-			row->what);
+		same(domain_end(&domain, &(struct domain_mirrors){ 0 }, "", row->at_once,
+			     row->patience, &deadline),
+			row->result, row->what);
 		record("end");
 		same_text(events, row->events, "... and when");
 	}

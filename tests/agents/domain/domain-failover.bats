@@ -213,12 +213,19 @@ is_refused() {
 		stop 1 web-01
 		[ "$(count_calls 'drbdsetup resume-io')" = "${disk#*:}" ]
 	done
+	write_script /run/tools/drbdadm <<<"echo \"drbdadm \$*\" >>$CALLS"
+	set_replica 1 "cs:Connected ro:Primary/Secondary ds:Inconsistent/Diskless" s
+	stop 1 web-01
+	[ "$(grep -oE 'force|resume-io' "$CALLS" | xargs)" = 'resume-io force resume-io' ]
 }
 
 @test "the stop of a VM whose parameter names the disk of another VM leaves that disk primary" {
 	start 1
+	set_replica 1 "cs:WFConnection ro:Primary/Unknown ds:Inconsistent/DUnknown" s
+	write_script /run/tools/drbdsetup <<<"echo \"drbdsetup \$1\" >>$CALLS; exec /usr/sbin/drbdsetup \"\$@\""
 	stop 2 web-01
 	replica_is 1 ro:Primary
+	[ "$(count_calls 'drbdsetup resume-io')" = 0 ]
 }
 
 @test "without ringd the start of a resync costs no trust, because nobody would confirm its end" {
