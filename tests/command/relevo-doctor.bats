@@ -324,7 +324,7 @@ on_node() { # finds|finds_alone CHECK WORDS
 	run -0 doctor
 	sed -i '0,/disk { fencing.*/s///' "second one.res"
 	finds drbd-fencing "DRBD resource 'r2' has neither a fencing policy nor a quorum"
-	[[ $output == *" && drbdadm -c '$PWD/second one.res' disk-options --fencing=resource-and-stonith r2"* ]] || fail "$output"
+	[[ $output == *"drbdadm -c '$PWD/second one.res' disk-options --fencing=resource-and-stonith r2"* ]] || fail "$output"
 	parameter r2 drbdconf "$PWD/r.res"
 	finds drbd-resource "DRBD's configuration on 'a' has no resource 'r2', which cluster resource 'r2' needs"
 	echo '}' >>r.res
@@ -406,9 +406,9 @@ assert report["findings"] == [] and [hint["check"] for hint in report["hints"]] 
 	rm /etc/ups/upsmon.conf
 }
 
-# The commands that doctor has printed for these resources, up to the step that needs a running DRBD.
+# The commands that doctor has printed for these resources, without the step that needs a running DRBD.
 print_edits() { # PATTERN
-	sed -n "/^  run:  sed .* dump $1 /{ s/^  run:  //; s/ && drbdadm -c [^&]*-options .* r.\$//; p }" <<<"$output"
+	sed -n "s/^  run:  .*\(sed -i.* dump $1 \)/\1/p" <<<"$output"
 }
 
 edit() {
@@ -476,7 +476,7 @@ edit() {
 	edit
 	sed -i '0,/options {.*/s///' r.res
 	finds drbd-error-policy "DRBD resource 'r1' acknowledges pending writes"
-	sh -c "$(sed -n 's/^  run:  sed .* && drbdadm \(.*resource-options\)/drbdadm --dry-run \1/p' <<<"$output")" |
+	sh -c "$(sed -n 's/^  run:  drbdadm \(.*resource-options[^;]*\);.*/drbdadm --dry-run \1/p' <<<"$output")" |
 		grep 'resource-options r1 --on-no-data-accessible=suspend-io'
 	edit
 }

@@ -144,7 +144,7 @@ findings() { # NODE
 	on $A sh -ec "$(sed -n 's/^  run:  \(cibadmin.*failure-timeout\)/\1/p' "$STATE/doctor-$A")" </dev/null
 	configure_ups <"$HERE/docs/maintenance.md"
 	for node in $A $B; do
-		on $node sh -ec "$(sed -n 's/^  run:  \(sed .*drbd\)/\1/p' "$STATE/doctor-$node")" </dev/null
+		on $node sh -ec "$(sed -n 's/^  run:  \(.*sed -i.*drbd\)/\1/p' "$STATE/doctor-$node")" </dev/null
 		on $node sed -i 's/cache=.none./& io="io_uring"/' /etc/relevo/win-01.xml </dev/null
 		on $node sed -i 's/cache=.none./& io="threads"/' /etc/relevo/web-01.xml </dev/null
 	done

@@ -133,33 +133,36 @@ static void set_options(struct doctor *doctor, const xmlNode *resource, const ch
 	auto_free char *name = shell_quote(xml_get(resource, "name"));
 	auto_free char *drbdadm = write_drbdadm(xml_get(resource->parent, "file"));
 	auto_free char *command = NULL;
-	const char *settings = "", *arguments = "";
+	const char *settings = "";
 	int count = 0;
 	size_t size;
 	FILE *to;
 
 	if (!quoted || !(to = open_memstream(&command, &size)))
 		return;
+	/*
+	 * The running resource comes first, because the checks read only the file. DRBD reads the
+	 * handlers at each call. `adjust` would also attach, connect or bring up.
+	 */
+	if (strcmp(section, "handlers") != 0) {
+		fprintf(to, "%s %s-options", drbdadm,
+			strcmp(section, "options") == 0 ? "resource" : section);
+		for (const struct option *option = options; option->name; option++)
+			fprintf(to, " --%s=%s", option->name, option->value);
+		fprintf(to, " %s; ", name);
+	}
 	fputs("sed -i~", to);
 	write_edits(to, resource, line + 1, section, options);
 	fprintf(to, " %s && { %s dump %s | tr -s ' ' | grep -cF", quoted, drbdadm, name);
 	for (; options->name; options++, count++) {
 		fprintf(to, " -e ' %s %s;'", options->name, options->value);
 		settings = arena_printf("%s %s %s;", settings, options->name, options->value);
-		arguments = arena_printf("%s --%s=%s", arguments, options->name, options->value);
 	}
 	fprintf(to, " | grep -qx %d || ! mv %s~ %s; }", count, quoted, quoted);
-	/*
-	 * DRBD reads the handlers at each call. `adjust` would also attach, connect or bring up,
-	 * and the commands for one section do not pass on the file's options.
-	 */
-	if (strcmp(section, "handlers") != 0)
-		fprintf(to, " && %s %s-options%s %s", drbdadm,
-			strcmp(section, "options") == 0 ? "resource" : section, arguments, name);
 	if (fclose(to) != 0)
 		err(EXIT_REFUSED, "relevo");
 	doctor_advise(doctor,
-		"set `%s {%s }` with this command, or by hand if it fails; then run `relevo doctor` on the resource's other hosts, whose files may differ",
+		"set `%s {%s }` with this command, and by hand if it cannot edit the file; then run `relevo doctor` on the resource's other hosts, whose files may differ",
 		section, settings);
 	doctor_shell(doctor, "%s", command);
 }
