@@ -14,6 +14,7 @@
 #include "base/deadline.h"
 #include "base/helper.h"
 #include "base/log.h"
+#include "base/parallel.h"
 #include "base/process.h"
 #include "base/state.h"
 #include "domain.h"
@@ -374,6 +375,9 @@ int domain_end(struct domain *domain, const struct domain_mirrors *own, const ch
 /* How long it may take to make the mirrors of a refused start secondary, in ms. */
 #define DEMOTE_TIMEOUT 5000
 
+/* How often a start on the peer's data is checked, in ms. */
+#define WATCH_INTERVAL 1000
+
 /* Has csync2 copy the file to the other nodes. 0, or -errno and the reason. */
 static int run_csync2(struct domain *domain, const char *path, const struct deadline *deadline)
 {
@@ -552,6 +556,37 @@ static void clean_up(const struct domain *domain, const char *name)
 	state_remove(name);
 }
 
+struct start_watch {
+	struct domain domain;
+	struct deadline deadline;
+	struct process agent;
+};
+
+/* In a detached process, for as long as the agent starts the guest. */
+static void watch_start(void *data)
+{
+	struct start_watch *watch = data;
+	const struct deadline *deadline = &watch->deadline;
+
+	watch->domain.guard = NULL;
+	while (deadline_left(deadline) > 0 &&
+		process_wait(&watch->agent, deadline_within(deadline, WATCH_INTERVAL)) ==
+			-ETIMEDOUT)
+		if (domain_waits_for_data(&watch->domain, &guest.mirrors, deadline) &&
+			domain_is_running(&watch->domain, deadline) == 1)
+			release_suspended_guest(&watch->domain, &guest.mirrors, deadline);
+}
+
+/* If the peer that has the data is lost, libvirt would wait for the disk until the timeout. */
+static void watch_borrowed_data(const struct domain *domain, const struct deadline *deadline)
+{
+	struct start_watch watch = { .domain = *domain, .deadline = *deadline };
+
+	if (domain_borrows_data(&watch.domain, &guest.mirrors, deadline) &&
+		process_look(getpid(), &watch.agent) == 0)
+		detached_run(watch_start, &watch, deadline_left(deadline) / 1000 + 1);
+}
+
 static int start_from(struct domain *domain, const char *path, const char *name,
 	const struct deadline *deadline, char ret_notes[DOMAIN_NOTES_MAX])
 {
@@ -569,6 +604,7 @@ static int start_from(struct domain *domain, const char *path, const char *name,
 		clean_up(domain, name);
 		return DOMAIN_REFUSED;
 	}
+	watch_borrowed_data(domain, deadline);
 	domain_firmware_stop(domain, NULL, name, deadline); /* of a guest that ended by itself */
 	if (guest.firmware_store && domain_firmware_restore(domain, guest.firmware_store,
 					    guest.claim.config, name, deadline) < 0)

@@ -97,8 +97,8 @@ int domain_demote_all(struct domain *domain, const struct domain_mirrors *mirror
 	}
 }
 
-/* Reads /proc/drbd alone, so that a DRBD that is locked costs a stop no time. */
-static bool waits_for_data(struct mirror *mirror, const struct deadline *deadline)
+/* Reads /proc/drbd alone, so that a DRBD that is locked costs no time. */
+static bool borrows_data(struct mirror *mirror, const struct deadline *deadline)
 {
 	const struct drbd *drbd = &mirror->drbd;
 	struct mirror_record record;
@@ -109,10 +109,16 @@ static bool waits_for_data(struct mirror *mirror, const struct deadline *deadlin
 	mirror_record_give_minors(&record, mirror);
 	mirror->devices = 0;
 	return mirror_look(mirror, false, deadline) == 1 && drbd->role == DRBD_PRIMARY &&
-	       drbd->suspended && drbd->disk < DRBD_UPTODATE;
+	       drbd->disk < DRBD_UPTODATE;
 }
 
-bool domain_waits_for_data(struct domain *domain, const struct domain_mirrors *mirrors,
+static bool waits_for_data(struct mirror *mirror, const struct deadline *deadline)
+{
+	return borrows_data(mirror, deadline) && mirror->drbd.suspended;
+}
+
+static bool is_any(struct domain *domain, const struct domain_mirrors *mirrors,
+	bool (*is_true)(struct mirror *mirror, const struct deadline *deadline),
 	const struct deadline *deadline)
 {
 	struct domain_promotion promotion = { .domain = domain, .mirrors = mirrors };
@@ -120,10 +126,22 @@ bool domain_waits_for_data(struct domain *domain, const struct domain_mirrors *m
 	for (int i = 0; i < mirrors->count; i++) {
 		struct mirror mirror = mirror_at(&promotion, i);
 
-		if (waits_for_data(&mirror, deadline))
+		if (is_true(&mirror, deadline))
 			return true;
 	}
 	return false;
+}
+
+bool domain_borrows_data(struct domain *domain, const struct domain_mirrors *mirrors,
+	const struct deadline *deadline)
+{
+	return is_any(domain, mirrors, borrows_data, deadline);
+}
+
+bool domain_waits_for_data(struct domain *domain, const struct domain_mirrors *mirrors,
+	const struct deadline *deadline)
+{
+	return is_any(domain, mirrors, waits_for_data, deadline);
 }
 
 void domain_abandon_io(struct domain *domain, const struct domain_mirrors *mirrors,

@@ -41,9 +41,13 @@ int domain_promotion_run(struct domain_promotion *promotion, const struct deadli
 int domain_demote_all(struct domain *domain, const struct domain_mirrors *mirrors,
 	const struct deadline *deadline);
 
+/* True if one of them is a primary of DRBD 8.4 with a volume that has no UpToDate disk here. */
+bool domain_borrows_data(struct domain *domain, const struct domain_mirrors *mirrors,
+	const struct deadline *deadline);
+
 /*
- * True if DRBD 8.4 has suspended the I/O of one of them, which has a volume without an UpToDate
- * disk here (on-no-data-accessible suspend-io). A process that waits for that I/O cannot exit.
+ * True if DRBD has also suspended its I/O (on-no-data-accessible suspend-io). A process that waits
+ * for that I/O cannot exit.
  */
 bool domain_waits_for_data(struct domain *domain, const struct domain_mirrors *mirrors,
 	const struct deadline *deadline);

@@ -31,6 +31,11 @@ setup_file() {
 }
 
 # bats test_tags=night
+@test "... and a start on a sync target that loses its source does not wait for its timeout" {
+	start_on_sync_target_loses_source
+}
+
+# bats test_tags=night
 @test "the VM fails over when its host loses power" {
 	primary_fails
 }

@@ -259,6 +259,15 @@ both_disks_fail() {
 	primary_disk_returns
 }
 
+sync_target_returns() { # TARGET SOURCE
+	local target=$1 source=$2
+	lose_replication 0
+	on "$target" drbdadm resume-sync $VM </dev/null || true # unless the cluster has restarted the resource
+	until_true 30 drbd_shows "$source" 'cs:Connected .*ds:UpToDate/UpToDate'
+	on "$source" crm_resource --cleanup --resource $VM-mirrors --node "$target" </dev/null
+	no_write_is_lost
+}
+
 # The write is pending when DRBD notices the cut. Only the Inconsistent disk has it.
 sync_target_loses_source() {
 	local target=$primary source=$secondary
@@ -273,11 +282,25 @@ sync_target_loses_source() {
 	until_true 20 drbd_shows "$source" ro:Primary
 	await_writes "$source"
 	is_on "$target" || fail "$target was fenced"
-	lose_replication 0
-	on "$target" drbdadm resume-sync $VM </dev/null || true # unless the cluster has restarted the resource
-	until_true 30 drbd_shows "$source" 'cs:Connected .*ds:UpToDate/UpToDate'
-	on "$source" crm_resource --cleanup --resource $VM-mirrors --node "$target" </dev/null
-	no_write_is_lost
+	sync_target_returns "$target" "$source"
+}
+
+# QEMU reads the disk before libvirt reports the start. A stopped libvirtd holds the start until the link is cut.
+start_on_sync_target_loses_source() {
+	local target=$secondary source=$primary
+	write_marker
+	relevo stop $VM
+	on "$target" sh -ec "drbdadm pause-sync $VM; drbdadm invalidate $VM
+		crm_resource --ban --resource $VM --node $source" </dev/null
+	on "$target" kill_and_wait -STOP -x libvirtd </dev/null
+	on "$target" crm_resource --resource $VM --meta --delete-parameter target-role </dev/null
+	until_true 10 drbd_shows "$target" ro:Primary
+	lose_replication 100
+	on "$target" kill_and_wait -CONT -x libvirtd </dev/null
+	on "$source" crm_resource --clear --resource $VM </dev/null
+	until_true 15 drbd_shows "$source" ro:Primary # half of the start's timeout at most
+	is_on "$target" || fail "$target was fenced"
+	sync_target_returns "$target" "$source"
 }
 
 primary_fails() {
