@@ -21,8 +21,8 @@
 #include "domain/domain_mirrors.h"
 #include "domain/domain_owner.h"
 #include "domain/domain_power.h"
-#include "domain/domain_precedence.h"
 #include "domain/domain_promotion.h"
+#include "domain/domain_precedence.h"
 #include "domain/domain_report.h"
 #include "domain/domain_search.h"
 #include "domain/domain_service.h"
@@ -376,21 +376,20 @@ static void keep_config(struct domain *domain)
 static enum ocf end_guest(struct domain *domain)
 {
 	struct domain_mirrors own;
-	bool is_suspended;
 	int r;
 
 	domain_mirrors_find_own(&own, &guest.mirrors, call.state);
-	is_suspended = domain_waits_for_data(domain, &own, &call.deadline);
+	domain_watch_borrowed_data(domain, &own, &call.deadline);
 	begin_replication(domain);
 	keep_config(domain);
-	if (guest.snapshot && !is_suspended && !domain_is_deaf(domain, &call.deadline)) {
+	if (guest.snapshot && !domain_is_deaf(domain, &call.deadline)) {
 		r = domain_save(domain, guest.snapshot, &call.deadline);
 		domain_log_save(r, domain);
 		if (r >= 0)
 			return OCF_SUCCESS;
 	}
-	r = domain_end(domain, &own, guest.shutdown_mode, guest.force_stop || is_suspended,
-		guest.shutdown_timeout, &call.deadline);
+	r = domain_end(domain, &own, guest.shutdown_mode, guest.force_stop, guest.shutdown_timeout,
+		&call.deadline);
 	if (r < 0)
 		return ocf_fail(OCF_ERR_GENERIC, 0, NULL, "cannot kill guest '%s': %s",
 			domain->name, domain->why);

@@ -288,6 +288,42 @@ static void release_suspended_guest(
 	domain_abandon_io(domain, own, &slice);
 }
 
+/* How often DRBD is checked during an action on the peer's data, in ms. */
+#define WATCH_INTERVAL 1000
+
+struct data_watch {
+	struct domain domain;
+	const struct domain_mirrors *own;
+	struct deadline deadline;
+	struct process agent;
+};
+
+/* In a detached process, until the agent exits. */
+static void watch_data(void *data)
+{
+	struct data_watch *watch = data;
+	const struct deadline *deadline = &watch->deadline;
+
+	watch->domain.guard = NULL;
+	do {
+		if (domain_waits_for_data(&watch->domain, watch->own, deadline) &&
+			domain_is_running(&watch->domain, deadline) == 1)
+			release_suspended_guest(&watch->domain, watch->own, deadline);
+	} while (deadline_left(deadline) > 0 &&
+		 process_wait(&watch->agent, deadline_within(deadline, WATCH_INTERVAL)) ==
+			 -ETIMEDOUT);
+}
+
+void domain_watch_borrowed_data(const struct domain *domain, const struct domain_mirrors *own,
+	const struct deadline *deadline)
+{
+	struct data_watch watch = { .domain = *domain, .own = own, .deadline = *deadline };
+
+	if (domain_borrows_data(&watch.domain, own, deadline) &&
+		process_look(getpid(), &watch.agent) == 0)
+		detached_run(watch_data, &watch, deadline_left(deadline) / 1000 + 1);
+}
+
 /* Ends the guest by force: DOMAIN_DESTROYED, DOMAIN_KILLED or -errno. */
 static int destroy_guest(struct domain *domain, const struct deadline *deadline)
 {
@@ -374,9 +410,6 @@ int domain_end(struct domain *domain, const struct domain_mirrors *own, const ch
 
 /* How long it may take to make the mirrors of a refused start secondary, in ms. */
 #define DEMOTE_TIMEOUT 5000
-
-/* How often a start on the peer's data is checked, in ms. */
-#define WATCH_INTERVAL 1000
 
 /* Has csync2 copy the file to the other nodes. 0, or -errno and the reason. */
 static int run_csync2(struct domain *domain, const char *path, const struct deadline *deadline)
@@ -556,37 +589,6 @@ static void clean_up(const struct domain *domain, const char *name)
 	state_remove(name);
 }
 
-struct start_watch {
-	struct domain domain;
-	struct deadline deadline;
-	struct process agent;
-};
-
-/* In a detached process, for as long as the agent starts the guest. */
-static void watch_start(void *data)
-{
-	struct start_watch *watch = data;
-	const struct deadline *deadline = &watch->deadline;
-
-	watch->domain.guard = NULL;
-	while (deadline_left(deadline) > 0 &&
-		process_wait(&watch->agent, deadline_within(deadline, WATCH_INTERVAL)) ==
-			-ETIMEDOUT)
-		if (domain_waits_for_data(&watch->domain, &guest.mirrors, deadline) &&
-			domain_is_running(&watch->domain, deadline) == 1)
-			release_suspended_guest(&watch->domain, &guest.mirrors, deadline);
-}
-
-/* If the peer that has the data is lost, libvirt would wait for the disk until the timeout. */
-static void watch_borrowed_data(const struct domain *domain, const struct deadline *deadline)
-{
-	struct start_watch watch = { .domain = *domain, .deadline = *deadline };
-
-	if (domain_borrows_data(&watch.domain, &guest.mirrors, deadline) &&
-		process_look(getpid(), &watch.agent) == 0)
-		detached_run(watch_start, &watch, deadline_left(deadline) / 1000 + 1);
-}
-
 static int start_from(struct domain *domain, const char *path, const char *name,
 	const struct deadline *deadline, char ret_notes[DOMAIN_NOTES_MAX])
 {
@@ -604,7 +606,7 @@ static int start_from(struct domain *domain, const char *path, const char *name,
 		clean_up(domain, name);
 		return DOMAIN_REFUSED;
 	}
-	watch_borrowed_data(domain, deadline);
+	domain_watch_borrowed_data(domain, &guest.mirrors, deadline);
 	domain_firmware_stop(domain, NULL, name, deadline); /* of a guest that ended by itself */
 	if (guest.firmware_store && domain_firmware_restore(domain, guest.firmware_store,
 					    guest.claim.config, name, deadline) < 0)

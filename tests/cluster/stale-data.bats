@@ -36,6 +36,11 @@ setup_file() {
 }
 
 # bats test_tags=night
+@test "... nor does a stop" {
+	stop_on_sync_target_loses_source
+}
+
+# bats test_tags=night
 @test "the VM fails over when its host loses power" {
 	primary_fails
 }

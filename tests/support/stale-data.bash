@@ -303,6 +303,19 @@ start_on_sync_target_loses_source() {
 	sync_target_returns "$target" "$source"
 }
 
+# DRBD notices the cut after the stop has begun.
+stop_on_sync_target_loses_source() {
+	local target=$primary source=$secondary
+	write_marker
+	on "$target" sh -ec "drbdadm pause-sync $VM; drbdadm invalidate $VM" </dev/null
+	lose_replication 100
+	on "$target" crm_resource --resource $VM --meta --set-parameter target-role --parameter-value Stopped </dev/null
+	until_true 10 drbd_shows "$target" ro:Secondary # a third of the stop's timeout at most
+	on "$target" crm_resource --resource $VM --meta --delete-parameter target-role </dev/null
+	until_true 15 drbd_shows "$source" ro:Primary
+	sync_target_returns "$target" "$source"
+}
+
 primary_fails() {
 	write_marker
 	switch_off "$primary"
