@@ -21,8 +21,8 @@
 #include "domain/domain_mirrors.h"
 #include "domain/domain_owner.h"
 #include "domain/domain_power.h"
-#include "domain/domain_promotion.h"
 #include "domain/domain_precedence.h"
+#include "domain/domain_promotion.h"
 #include "domain/domain_report.h"
 #include "domain/domain_search.h"
 #include "domain/domain_service.h"
@@ -378,7 +378,7 @@ static enum ocf end_guest(struct domain *domain)
 	struct domain_mirrors own;
 	int r;
 
-	domain_mirrors_find_own(&own, &guest.mirrors, call.state);
+	domain_mirrors_find_own(&own, domain, &guest.mirrors, call.state);
 	domain_watch_borrowed_data(domain, &own, &call.deadline);
 	begin_replication(domain);
 	keep_config(domain);

@@ -11,6 +11,7 @@
 
 #include "base/deadline.h"
 #include "base/log.h"
+#include "base/process.h"
 #include "base/state.h"
 #include "domain.h"
 #include "domain_helper.h"
@@ -112,8 +113,22 @@ static bool read_note(struct domain_mirrors *ret, const char *name, char text[NO
 	       !parse_names(ret, DOMAIN_MIRRORS_NOTED);
 }
 
-/* True if a VM's state other than `name` has noted this DRBD resource on this host. */
-static bool is_noted_by_other(const char *resource, const char *name)
+/* A renamed resource leaves a state behind, which describes the same VM or one that has ended. */
+static bool is_of_other_vm(const char *name, const struct domain *domain)
+{
+	char value[DOMAIN_NAME_MAX];
+	struct process process;
+	struct state state;
+
+	if (state_load(&state, name) < 0 || !state_get(&state, "name", value, sizeof(value)) ||
+		strcmp(value, domain->name) == 0)
+		return false;
+	return !state_get(&state, "process", value, sizeof(value)) ||
+	       process_parse(value, &process) < 0 || process_alive(&process);
+}
+
+/* True if the state of another VM on this host has noted this DRBD resource. */
+static bool is_noted_by_other(const char *resource, const struct domain *domain, const char *name)
 {
 	DIR *directory = opendir(STATE_DIR);
 	const struct dirent *entry;
@@ -126,13 +141,14 @@ static bool is_noted_by_other(const char *resource, const char *name)
 	while (!found && (entry = readdir(directory)))
 		found = strncmp(entry->d_name, "domain-", strlen("domain-")) == 0 &&
 			strcmp(entry->d_name, name) != 0 &&
-			read_note(&noted, entry->d_name, text) && find_name(&noted, resource) >= 0;
+			read_note(&noted, entry->d_name, text) &&
+			find_name(&noted, resource) >= 0 && is_of_other_vm(entry->d_name, domain);
 	closedir(directory);
 	return found;
 }
 
-void domain_mirrors_find_own(
-	struct domain_mirrors *ret, const struct domain_mirrors *mirrors, const char *name)
+void domain_mirrors_find_own(struct domain_mirrors *ret, const struct domain *domain,
+	const struct domain_mirrors *mirrors, const char *name)
 {
 	struct domain_mirrors noted;
 	char text[NOTE_MAX];
@@ -140,7 +156,7 @@ void domain_mirrors_find_own(
 
 	*ret = (struct domain_mirrors){ .config = mirrors->config };
 	for (int i = 0; i < all->count; i++)
-		if (!is_noted_by_other(all->names[i], name))
+		if (!is_noted_by_other(all->names[i], domain, name))
 			memcpy(ret->names[ret->count++], all->names[i], DRBD_NAME_MAX);
 }
 
@@ -177,14 +193,12 @@ static int close_window(
 int domain_mirrors_demote(struct domain *domain, const struct domain_mirrors *mirrors,
 	const char *name, const char *instance, const struct deadline *deadline)
 {
-	struct domain_mirrors own, noted = { .config = mirrors->config };
-	char text[NOTE_MAX];
+	struct domain_mirrors own;
 	int r;
 
-	domain_mirrors_find_own(&own, mirrors, name);
+	domain_mirrors_find_own(&own, domain, mirrors, name);
 	domain_abandon_io(domain, &own, deadline_within_part(deadline, 4));
-	/* After a rename, the former id's state has the same note. */
-	r = domain_demote_all(domain, read_note(&noted, name, text) ? &noted : &own, deadline);
+	r = domain_demote_all(domain, &own, deadline);
 	return r < 0 ? r : close_window(domain, instance, deadline);
 }
 
@@ -192,8 +206,14 @@ int domain_mirrors_promote(struct domain *domain, const struct domain_mirrors *m
 	const char *file, const char *name, const struct deadline *deadline)
 {
 	struct domain_promotion promotion = { .domain = domain, .mirrors = mirrors };
-	int r = domain_promotion_check(&promotion, file, deadline);
+	int r;
 
+	for (int i = 0; i < mirrors->count; i++)
+		if (is_noted_by_other(mirrors->names[i], domain, name))
+			return domain_fail(domain, -ENODEV,
+				"DRBD resource '%s' belongs to another guest on this node (correct the parameter mirrors)",
+				mirrors->names[i]);
+	r = domain_promotion_check(&promotion, file, deadline);
 	if (r < 0)
 		return r;
 	r = domain_mirrors_note(mirrors, name);

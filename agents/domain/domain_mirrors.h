@@ -21,7 +21,7 @@ const char *domain_mirrors_parse(struct domain_mirrors *mirrors);
 
 /*
  * Makes all of them primary, or none, and notes them in the state called `name`. The checks and
- * errors are those of domain_promotion_check().
+ * errors are those of domain_promotion_check(); -ENODEV also if another VM has noted one.
  */
 int domain_mirrors_promote(struct domain *domain, const struct domain_mirrors *mirrors,
 	const char *file, const char *name, const struct deadline *deadline);
@@ -47,12 +47,12 @@ bool domain_mirrors_are_due(const char *name);
  * Fills the mirrors of the state called `name`, or without such a note those of the parameters.
  * It omits those that another VM has noted, because the parameters may be a copy of that VM's.
  */
-void domain_mirrors_find_own(
-	struct domain_mirrors *ret, const struct domain_mirrors *mirrors, const char *name);
+void domain_mirrors_find_own(struct domain_mirrors *ret, const struct domain *domain,
+	const struct domain_mirrors *mirrors, const char *name);
 
 /*
- * After the guest has ended: makes the mirrors of the state called `name` secondary, or without
- * such a note its own ones, and closes what is open of the instance's migration window.
+ * After the guest has ended: makes its own mirrors secondary, and closes what is open of the
+ * instance's migration window.
  * Tries again until the deadline, except if something holds a mirror open (-EBUSY) or only
  * root may read the instance's records (-EACCES). A window that cannot be closed is only logged.
  */

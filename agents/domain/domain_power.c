@@ -275,17 +275,21 @@ static bool halt_guest(struct domain *domain, const struct deadline *deadline)
 	return child_run(&child, deadline) == 0 && child.status == 0;
 }
 
-/* A guest cannot end while DRBD holds its I/O, and must not see the result of that I/O. */
-static void release_suspended_guest(
+/*
+ * A guest cannot end while DRBD holds its I/O, and must not see the result of that I/O.
+ * True if it was halted.
+ */
+static bool release_suspended_guest(
 	struct domain *domain, const struct domain_mirrors *own, const struct deadline *deadline)
 {
 	struct deadline slice = deadline_part(deadline, 3);
 
 	if (!domain_waits_for_data(domain, own, &slice) || !halt_guest(domain, &slice))
-		return;
+		return false;
 	log_line(LOG_WARNING, "halted guest '%s', because DRBD has no UpToDate disk for its I/O",
 		domain->name);
 	domain_abandon_io(domain, own, &slice);
+	return true;
 }
 
 /* How often DRBD is checked during an action on the peer's data, in ms. */
@@ -307,8 +311,10 @@ static void watch_data(void *data)
 	watch->domain.guard = NULL;
 	do {
 		if (domain_waits_for_data(&watch->domain, watch->own, deadline) &&
-			domain_is_running(&watch->domain, deadline) == 1)
-			release_suspended_guest(&watch->domain, watch->own, deadline);
+			domain_is_running(&watch->domain, deadline) == 1 &&
+			release_suspended_guest(&watch->domain, watch->own, deadline) &&
+			watch->domain.evidence.in_xen)
+			destroy_by_xl(&watch->domain, deadline); /* Xen has only paused it */
 	} while (deadline_left(deadline) > 0 &&
 		 process_wait(&watch->agent, deadline_within(deadline, WATCH_INTERVAL)) ==
 			 -ETIMEDOUT);

@@ -39,7 +39,7 @@ int domain_await_end(struct domain *domain, const struct deadline *deadline);
 bool domain_is_deaf(struct domain *domain, const struct deadline *deadline);
 
 /*
- * For a guest whose data is on the DRBD peer only: halts it if DRBD loses that data before this
+ * For a guest whose data is on the DRBD peer only: ends it if DRBD loses that data before this
  * action ends. A start, save or shutdown would otherwise wait for the disk until its timeout.
  */
 void domain_watch_borrowed_data(const struct domain *domain, const struct domain_mirrors *own,

@@ -463,7 +463,7 @@ edit() {
 	on_node finds drbd-handler "DRBD resource 'r1'"
 	run -1 sh -c "$(print_edits r1)"
 	cmp r.res before
-	{ sed '/^resource r2/,$d' stock && sed -n '/^resource r2/,$p' stock | paste -s; } >r.res
+	{ sed '/^resource r2/,$d' stock; sed -n '/^resource r2/,$p' stock | paste -s; } >r.res
 	finds drbd-handler "DRBD resource 'r1'"
 	print_edits r1 | sh -e
 	[ "$(grep -c crm-fence-peer r.res)" = 1 ]

@@ -219,8 +219,17 @@ is_refused() {
 	[ "$(grep -oE 'force|resume-io' "$CALLS" | xargs)" = 'resume-io force resume-io' ]
 }
 
-@test "the stop of a VM whose parameter names the disk of another VM leaves that disk primary" {
+@test "the stop of a renamed resource demotes the disk that its former id has noted" {
 	start 1
+	mv /run/relevo/domain-{web-01,former}
+	stop 1 web-01
+	replica_is 1 ro:Secondary
+}
+
+@test "a VM whose parameter names the disk of another VM does not start, and its stop leaves that disk alone" {
+	start 1
+	run ! start 2 OCF_RESKEY_mirrors='web-02 web-01'
+	[[ $output == *"'web-01' belongs to another guest"* ]]
 	set_replica 1 "cs:WFConnection ro:Primary/Unknown ds:Inconsistent/DUnknown" s
 	write_script /run/tools/drbdsetup <<<"echo \"drbdsetup \$1\" >>$CALLS; exec /usr/sbin/drbdsetup \"\$@\""
 	stop 2 web-01

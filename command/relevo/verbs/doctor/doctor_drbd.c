@@ -162,7 +162,7 @@ static void set_options(struct doctor *doctor, const xmlNode *resource, const ch
 	if (fclose(to) != 0)
 		err(EXIT_REFUSED, "relevo");
 	doctor_advise(doctor,
-		"set `%s {%s }` with this command, and by hand if it cannot edit the file; then run `relevo doctor` on the resource's other hosts, whose files may differ",
+		"set `%s {%s }` with this command, and by hand if it prints an error or fails; then run `relevo doctor` on the resource's other hosts, whose files may differ",
 		section, settings);
 	doctor_shell(doctor, "%s", command);
 }
