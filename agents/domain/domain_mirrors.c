@@ -120,11 +120,12 @@ static bool is_of_other_vm(const char *name, const struct domain *domain)
 	struct process process;
 	struct state state;
 
-	if (state_load(&state, name) < 0 || !state_get(&state, "name", value, sizeof(value)) ||
-		strcmp(value, domain->name) == 0)
+	if (state_load(&state, name) < 0)
 		return false;
-	return !state_get(&state, "process", value, sizeof(value)) ||
-	       process_parse(value, &process) < 0 || process_alive(&process);
+	if (state_get(&state, "process", value, sizeof(value)) &&
+		process_parse(value, &process) == 0)
+		return process.pid != domain->process.pid && process_alive(&process);
+	return state_get(&state, "name", value, sizeof(value)) && strcmp(value, domain->name) != 0;
 }
 
 /* True if the state of another VM on this host has noted this DRBD resource. */
@@ -147,17 +148,29 @@ static bool is_noted_by_other(const char *resource, const struct domain *domain,
 	return found;
 }
 
+/* Once the VM `has_ended`, another VM's note counts only for a DRBD resource that is still open. */
+static void find_own(struct domain_mirrors *ret, const struct domain *domain,
+	const struct domain_mirrors *mirrors, const char *name, bool has_ended,
+	const struct deadline *deadline)
+{
+	struct domain_mirrors noted = { .config = mirrors->config };
+	char text[NOTE_MAX];
+	const struct domain_mirrors *all = read_note(&noted, name, text) ? &noted : mirrors;
+	struct domain vm = *domain;
+
+	if (has_ended)
+		vm.process.pid = 0; /* for a copied resource it is the original's */
+	*ret = (struct domain_mirrors){ .config = mirrors->config };
+	for (int i = 0; i < all->count; i++)
+		if (!is_noted_by_other(all->names[i], &vm, name) ||
+			(has_ended && !domain_is_mirror_open(&vm, all, i, deadline)))
+			memcpy(ret->names[ret->count++], all->names[i], DRBD_NAME_MAX);
+}
+
 void domain_mirrors_find_own(struct domain_mirrors *ret, const struct domain *domain,
 	const struct domain_mirrors *mirrors, const char *name)
 {
-	struct domain_mirrors noted;
-	char text[NOTE_MAX];
-	const struct domain_mirrors *all = read_note(&noted, name, text) ? &noted : mirrors;
-
-	*ret = (struct domain_mirrors){ .config = mirrors->config };
-	for (int i = 0; i < all->count; i++)
-		if (!is_noted_by_other(all->names[i], domain, name))
-			memcpy(ret->names[ret->count++], all->names[i], DRBD_NAME_MAX);
+	find_own(ret, domain, mirrors, name, false, NULL);
 }
 
 /*
@@ -196,7 +209,7 @@ int domain_mirrors_demote(struct domain *domain, const struct domain_mirrors *mi
 	struct domain_mirrors own;
 	int r;
 
-	domain_mirrors_find_own(&own, domain, mirrors, name);
+	find_own(&own, domain, mirrors, name, true, deadline);
 	domain_abandon_io(domain, &own, deadline_within_part(deadline, 4));
 	r = domain_demote_all(domain, &own, deadline);
 	return r < 0 ? r : close_window(domain, instance, deadline);
@@ -206,14 +219,8 @@ int domain_mirrors_promote(struct domain *domain, const struct domain_mirrors *m
 	const char *file, const char *name, const struct deadline *deadline)
 {
 	struct domain_promotion promotion = { .domain = domain, .mirrors = mirrors };
-	int r;
+	int r = domain_promotion_check(&promotion, file, deadline);
 
-	for (int i = 0; i < mirrors->count; i++)
-		if (is_noted_by_other(mirrors->names[i], domain, name))
-			return domain_fail(domain, -ENODEV,
-				"DRBD resource '%s' belongs to another guest on this node (correct the parameter mirrors)",
-				mirrors->names[i]);
-	r = domain_promotion_check(&promotion, file, deadline);
 	if (r < 0)
 		return r;
 	r = domain_mirrors_note(mirrors, name);

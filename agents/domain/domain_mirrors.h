@@ -21,7 +21,7 @@ const char *domain_mirrors_parse(struct domain_mirrors *mirrors);
 
 /*
  * Makes all of them primary, or none, and notes them in the state called `name`. The checks and
- * errors are those of domain_promotion_check(); -ENODEV also if another VM has noted one.
+ * errors are those of domain_promotion_check().
  */
 int domain_mirrors_promote(struct domain *domain, const struct domain_mirrors *mirrors,
 	const char *file, const char *name, const struct deadline *deadline);
@@ -51,8 +51,8 @@ void domain_mirrors_find_own(struct domain_mirrors *ret, const struct domain *do
 	const struct domain_mirrors *mirrors, const char *name);
 
 /*
- * After the guest has ended: makes its own mirrors secondary, and closes what is open of the
- * instance's migration window.
+ * After the guest has ended: makes those mirrors secondary, except one that another VM has noted
+ * and that is still open. It also closes what is open of the instance's migration window.
  * Tries again until the deadline, except if something holds a mirror open (-EBUSY) or only
  * root may read the instance's records (-EACCES). A window that cannot be closed is only logged.
  */

@@ -598,6 +598,7 @@ static void clean_up(const struct domain *domain, const char *name)
 static int start_from(struct domain *domain, const char *path, const char *name,
 	const struct deadline *deadline, char ret_notes[DOMAIN_NOTES_MAX])
 {
+	struct domain_mirrors own;
 	int r = domain_remember(domain, NULL, name);
 
 	if (r < 0)
@@ -612,7 +613,8 @@ static int start_from(struct domain *domain, const char *path, const char *name,
 		clean_up(domain, name);
 		return DOMAIN_REFUSED;
 	}
-	domain_watch_borrowed_data(domain, &guest.mirrors, deadline);
+	domain_mirrors_find_own(&own, domain, &guest.mirrors, name);
+	domain_watch_borrowed_data(domain, &own, deadline);
 	domain_firmware_stop(domain, NULL, name, deadline); /* of a guest that ended by itself */
 	if (guest.firmware_store && domain_firmware_restore(domain, guest.firmware_store,
 					    guest.claim.config, name, deadline) < 0)

@@ -97,6 +97,15 @@ int domain_demote_all(struct domain *domain, const struct domain_mirrors *mirror
 	}
 }
 
+bool domain_is_mirror_open(struct domain *domain, const struct domain_mirrors *mirrors, int number,
+	const struct deadline *deadline)
+{
+	struct domain_promotion promotion = { .domain = domain, .mirrors = mirrors };
+	struct mirror mirror = mirror_at(&promotion, number);
+
+	return mirror_look(&mirror, true, deadline) == 1 && mirror_is_open(&mirror);
+}
+
 /* Reads /proc/drbd alone, so that a DRBD that is locked costs no time. */
 static bool borrows_data(struct mirror *mirror, const struct deadline *deadline)
 {

@@ -41,6 +41,10 @@ int domain_promotion_run(struct domain_promotion *promotion, const struct deadli
 int domain_demote_all(struct domain *domain, const struct domain_mirrors *mirrors,
 	const struct deadline *deadline);
 
+/* True if something is known to hold the resource with this number open. */
+bool domain_is_mirror_open(struct domain *domain, const struct domain_mirrors *mirrors, int number,
+	const struct deadline *deadline);
+
 /* True if one of them is a primary of DRBD 8.4 with a volume that has no UpToDate disk here. */
 bool domain_borrows_data(struct domain *domain, const struct domain_mirrors *mirrors,
 	const struct deadline *deadline);

@@ -226,15 +226,24 @@ is_refused() {
 	replica_is 1 ro:Secondary
 }
 
-@test "a VM whose parameter names the disk of another VM does not start, and its stop leaves that disk alone" {
+@test "if two VMs name one disk, a stop leaves it alone while it is open, and demotes it afterwards" {
+	local holder
 	start 1
-	run ! start 2 OCF_RESKEY_mirrors='web-02 web-01'
-	[[ $output == *"'web-01' belongs to another guest"* ]]
+	start 2 OCF_RESKEY_mirrors='web-02 web-01'
+	python3 -c 'import os, signal; os.open("/dev/drbd1", os.O_PATH); print(flush=True); signal.pause()' \
+		>"$STAND_INS/opened" 3>&- &
+	holder=$!
+	until_true 10 test -s "$STAND_INS/opened"
 	set_replica 1 "cs:WFConnection ro:Primary/Unknown ds:Inconsistent/DUnknown" s
-	write_script /run/tools/drbdsetup <<<"echo \"drbdsetup \$1\" >>$CALLS; exec /usr/sbin/drbdsetup \"\$@\""
-	stop 2 web-01
-	replica_is 1 ro:Primary
-	[ "$(count_calls 'drbdsetup resume-io')" = 0 ]
+	cp /run/relevo/domain-web-02 "$STAND_INS/state"
+	run stop 2 'web-02 web-01'
+	kill_and_wait -KILL --pid "$holder"
+	[ "$status" = 0 ]
+	replica_is 1 'ro:Primary.* s-----'
+	replica_is 2 ro:Secondary
+	cp "$STAND_INS/state" /run/relevo/domain-web-02
+	stop 1 web-01
+	replica_is 1 ro:Secondary
 }
 
 @test "without ringd the start of a resync costs no trust, because nobody would confirm its end" {
