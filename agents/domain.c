@@ -375,11 +375,11 @@ static void keep_config(struct domain *domain)
 /* Saves the guest to its snapshot, or shuts it down. */
 static enum ocf end_guest(struct domain *domain)
 {
-	struct domain_mirrors own;
+	struct domain_mirrors mirrors;
 	int r;
 
-	domain_mirrors_find_own(&own, domain, &guest.mirrors, call.state);
-	domain_watch_borrowed_data(domain, &own, &call.deadline);
+	domain_mirrors_recall(&mirrors, &guest.mirrors, call.state);
+	domain_watch_borrowed_data(domain, &mirrors, &call.deadline);
 	begin_replication(domain);
 	keep_config(domain);
 	if (guest.snapshot && !domain_is_deaf(domain, &call.deadline)) {
@@ -388,8 +388,8 @@ static enum ocf end_guest(struct domain *domain)
 		if (r >= 0)
 			return OCF_SUCCESS;
 	}
-	r = domain_end(domain, &own, guest.shutdown_mode, guest.force_stop, guest.shutdown_timeout,
-		&call.deadline);
+	r = domain_end(domain, &mirrors, guest.shutdown_mode, guest.force_stop,
+		guest.shutdown_timeout, &call.deadline);
 	if (r < 0)
 		return ocf_fail(OCF_ERR_GENERIC, 0, NULL, "cannot kill guest '%s': %s",
 			domain->name, domain->why);

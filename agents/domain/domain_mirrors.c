@@ -148,29 +148,34 @@ static bool is_noted_by_other(const char *resource, const struct domain *domain,
 	return found;
 }
 
-/* Once the VM `has_ended`, another VM's note counts only for a DRBD resource that is still open. */
-static void find_own(struct domain_mirrors *ret, const struct domain *domain,
-	const struct domain_mirrors *mirrors, const char *name, bool has_ended,
-	const struct deadline *deadline)
+void domain_mirrors_recall(
+	struct domain_mirrors *ret, const struct domain_mirrors *mirrors, const char *name)
 {
-	struct domain_mirrors noted = { .config = mirrors->config };
 	char text[NOTE_MAX];
-	const struct domain_mirrors *all = read_note(&noted, name, text) ? &noted : mirrors;
-	struct domain vm = *domain;
 
-	if (has_ended)
-		vm.process.pid = 0; /* for a copied resource it is the original's */
 	*ret = (struct domain_mirrors){ .config = mirrors->config };
-	for (int i = 0; i < all->count; i++)
-		if (!is_noted_by_other(all->names[i], &vm, name) ||
-			(has_ended && !domain_is_mirror_open(&vm, all, i, deadline)))
-			memcpy(ret->names[ret->count++], all->names[i], DRBD_NAME_MAX);
+	if (!read_note(ret, name, text))
+		*ret = *mirrors;
+	ret->text = NULL;
 }
 
-void domain_mirrors_find_own(struct domain_mirrors *ret, const struct domain *domain,
-	const struct domain_mirrors *mirrors, const char *name)
+/* A wrong parameter can name the disk of another VM, which must stay primary. */
+static bool is_used_by_other(struct domain *domain, const struct domain_mirrors *mirrors,
+	int number, const char *name, const struct deadline *deadline)
 {
-	find_own(ret, domain, mirrors, name, false, NULL);
+	if (!is_noted_by_other(mirrors->names[number], domain, name) ||
+		!domain_is_mirror_open(domain, mirrors, number, deadline))
+		return false;
+	log_line(LOG_WARNING,
+		"leaves DRBD resource '%s' to another guest (correct the parameter mirrors)",
+		mirrors->names[number]);
+	return true;
+}
+
+static void remove_name(struct domain_mirrors *mirrors, int number)
+{
+	memmove(mirrors->names[number], mirrors->names[number + 1],
+		(size_t)(--mirrors->count - number) * sizeof(mirrors->names[0]));
 }
 
 /*
@@ -209,7 +214,10 @@ int domain_mirrors_demote(struct domain *domain, const struct domain_mirrors *mi
 	struct domain_mirrors own;
 	int r;
 
-	find_own(&own, domain, mirrors, name, true, deadline);
+	domain_mirrors_recall(&own, mirrors, name);
+	for (int i = own.count - 1; i >= 0; i--)
+		if (is_used_by_other(domain, &own, i, name, deadline))
+			remove_name(&own, i);
 	domain_abandon_io(domain, &own, deadline_within_part(deadline, 4));
 	r = domain_demote_all(domain, &own, deadline);
 	return r < 0 ? r : close_window(domain, instance, deadline);
@@ -300,11 +308,14 @@ int domain_mirrors_reload(struct domain *domain, const struct domain_mirrors *mi
 
 		if (wanted && had && !due)
 			continue;
+		if (!wanted && is_used_by_other(domain, &all, i, name, deadline)) {
+			remove_name(&all, i);
+			continue;
+		}
 		one = domain_change_role(domain, &all, i, wanted, deadline, &pending);
 		r = one < 0 ? one : r;
 		if (one == 0 ? !wanted : !had && !pending)
-			memmove(all.names[i], all.names[i + 1],
-				(size_t)(--all.count - i) * sizeof(all.names[0]));
+			remove_name(&all, i);
 	}
 	note_change(&all, r < 0, name);
 	return r;

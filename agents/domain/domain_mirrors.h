@@ -43,12 +43,9 @@ int domain_mirrors_reload(struct domain *domain, const struct domain_mirrors *mi
 /* True if the last reload has failed, or was killed. */
 bool domain_mirrors_are_due(const char *name);
 
-/*
- * Fills the mirrors of the state called `name`, or without such a note those of the parameters.
- * It omits those that another VM has noted, because the parameters may be a copy of that VM's.
- */
-void domain_mirrors_find_own(struct domain_mirrors *ret, const struct domain *domain,
-	const struct domain_mirrors *mirrors, const char *name);
+/* Fills the mirrors of the state called `name`, or without such a note those of the parameters. */
+void domain_mirrors_recall(
+	struct domain_mirrors *ret, const struct domain_mirrors *mirrors, const char *name);
 
 /*
  * After the guest has ended: makes those mirrors secondary, except one that another VM has noted

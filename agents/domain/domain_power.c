@@ -279,16 +279,18 @@ static bool halt_guest(struct domain *domain, const struct deadline *deadline)
  * A guest cannot end while DRBD holds its I/O, and must not see the result of that I/O.
  * True if it was halted.
  */
-static bool release_suspended_guest(
-	struct domain *domain, const struct domain_mirrors *own, const struct deadline *deadline)
+static bool release_suspended_guest(struct domain *domain, const struct domain_mirrors *mirrors,
+	const struct deadline *deadline)
 {
 	struct deadline slice = deadline_part(deadline, 3);
+	struct domain_mirrors blocking;
 
-	if (!domain_waits_for_data(domain, own, &slice) || !halt_guest(domain, &slice))
+	if (!domain_find_blocking(&blocking, domain, mirrors, &slice) ||
+		!halt_guest(domain, &slice))
 		return false;
 	log_line(LOG_WARNING, "halted guest '%s', because DRBD has no UpToDate disk for its I/O",
 		domain->name);
-	domain_abandon_io(domain, own, &slice);
+	domain_abandon_io(domain, &blocking, &slice);
 	return true;
 }
 
@@ -297,7 +299,7 @@ static bool release_suspended_guest(
 
 struct data_watch {
 	struct domain domain;
-	const struct domain_mirrors *own;
+	const struct domain_mirrors *mirrors;
 	struct deadline deadline;
 	struct process agent;
 };
@@ -310,9 +312,9 @@ static void watch_data(void *data)
 
 	watch->domain.guard = NULL;
 	do {
-		if (domain_waits_for_data(&watch->domain, watch->own, deadline) &&
-			domain_is_running(&watch->domain, deadline) == 1 &&
-			release_suspended_guest(&watch->domain, watch->own, deadline) &&
+		if (domain_is_running(&watch->domain, deadline_within(deadline, WATCH_INTERVAL)) ==
+				1 &&
+			release_suspended_guest(&watch->domain, watch->mirrors, deadline) &&
 			watch->domain.evidence.in_xen)
 			destroy_by_xl(&watch->domain, deadline); /* Xen has only paused it */
 	} while (deadline_left(deadline) > 0 &&
@@ -320,12 +322,12 @@ static void watch_data(void *data)
 			 -ETIMEDOUT);
 }
 
-void domain_watch_borrowed_data(const struct domain *domain, const struct domain_mirrors *own,
+void domain_watch_borrowed_data(const struct domain *domain, const struct domain_mirrors *mirrors,
 	const struct deadline *deadline)
 {
-	struct data_watch watch = { .domain = *domain, .own = own, .deadline = *deadline };
+	struct data_watch watch = { .domain = *domain, .mirrors = mirrors, .deadline = *deadline };
 
-	if (domain_borrows_data(&watch.domain, own, deadline) &&
+	if (domain_borrows_data(&watch.domain, mirrors, deadline) &&
 		process_look(getpid(), &watch.agent) == 0)
 		detached_run(watch_data, &watch, deadline_left(deadline) / 1000 + 1);
 }
@@ -392,7 +394,7 @@ static int shut_down(struct domain *domain, const char *modes, const struct dead
 	return r;
 }
 
-int domain_end(struct domain *domain, const struct domain_mirrors *own, const char *modes,
+int domain_end(struct domain *domain, const struct domain_mirrors *mirrors, const char *modes,
 	bool at_once, long patience, const struct deadline *deadline)
 {
 	struct deadline asking = patience ? deadline_slice(deadline, patience) : *deadline;
@@ -406,7 +408,7 @@ int domain_end(struct domain *domain, const struct domain_mirrors *own, const ch
 		return DOMAIN_SHUT_DOWN;
 	/* Then the guest has ended, and only has to be removed. */
 	by_itself = domain_judge(&domain->evidence) == DOMAIN_ENDED;
-	release_suspended_guest(domain, own, &rest);
+	release_suspended_guest(domain, mirrors, &rest);
 	r = destroy_guest(domain, &rest);
 	return r >= 0 && by_itself ? DOMAIN_SHUT_DOWN : r;
 }
@@ -598,7 +600,6 @@ static void clean_up(const struct domain *domain, const char *name)
 static int start_from(struct domain *domain, const char *path, const char *name,
 	const struct deadline *deadline, char ret_notes[DOMAIN_NOTES_MAX])
 {
-	struct domain_mirrors own;
 	int r = domain_remember(domain, NULL, name);
 
 	if (r < 0)
@@ -613,8 +614,7 @@ static int start_from(struct domain *domain, const char *path, const char *name,
 		clean_up(domain, name);
 		return DOMAIN_REFUSED;
 	}
-	domain_mirrors_find_own(&own, domain, &guest.mirrors, name);
-	domain_watch_borrowed_data(domain, &own, deadline);
+	domain_watch_borrowed_data(domain, &guest.mirrors, deadline);
 	domain_firmware_stop(domain, NULL, name, deadline); /* of a guest that ended by itself */
 	if (guest.firmware_store && domain_firmware_restore(domain, guest.firmware_store,
 					    guest.claim.config, name, deadline) < 0)

@@ -42,7 +42,7 @@ bool domain_is_deaf(struct domain *domain, const struct deadline *deadline);
  * For a guest whose data is on the DRBD peer only: ends it if DRBD loses that data before this
  * action ends. A start, save or shutdown would otherwise wait for the disk until its timeout.
  */
-void domain_watch_borrowed_data(const struct domain *domain, const struct domain_mirrors *own,
+void domain_watch_borrowed_data(const struct domain *domain, const struct domain_mirrors *mirrors,
 	const struct deadline *deadline);
 
 enum domain_end {
@@ -55,9 +55,9 @@ enum domain_end {
  * Ends the guest. Asks it to shut down by `modes` ("": as libvirt chooses), again
  * and again; after `patience` ms (0: any number), or when only the reserve of the deadline is left,
  * ends it by force; and without asking if `at_once`. An enum domain_end or -errno.
- * `own` are the DRBD resources whose suspended I/O may be abandoned for that.
+ * `mirrors` are the DRBD resources whose suspended I/O may be abandoned for that.
  */
-int domain_end(struct domain *domain, const struct domain_mirrors *own, const char *modes,
+int domain_end(struct domain *domain, const struct domain_mirrors *mirrors, const char *modes,
 	bool at_once, long patience, const struct deadline *deadline);
 
 /*

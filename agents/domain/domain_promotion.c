@@ -11,6 +11,7 @@
 
 #include "base/helper.h"
 #include "base/log.h"
+#include "base/process.h"
 #include "domain_helper.h"
 #include "drbd/drbd.h"
 #include "drbd/fence_view.h"
@@ -102,8 +103,9 @@ bool domain_is_mirror_open(struct domain *domain, const struct domain_mirrors *m
 {
 	struct domain_promotion promotion = { .domain = domain, .mirrors = mirrors };
 	struct mirror mirror = mirror_at(&promotion, number);
+	int r = mirror_look(&mirror, true, deadline);
 
-	return mirror_look(&mirror, true, deadline) == 1 && mirror_is_open(&mirror);
+	return r < 0 || (r == 1 && mirror_is_open(&mirror));
 }
 
 /* Reads /proc/drbd alone, so that a DRBD that is locked costs no time. */
@@ -126,8 +128,7 @@ static bool waits_for_data(struct mirror *mirror, const struct deadline *deadlin
 	return borrows_data(mirror, deadline) && mirror->drbd.suspended;
 }
 
-static bool is_any(struct domain *domain, const struct domain_mirrors *mirrors,
-	bool (*is_true)(struct mirror *mirror, const struct deadline *deadline),
+bool domain_borrows_data(struct domain *domain, const struct domain_mirrors *mirrors,
 	const struct deadline *deadline)
 {
 	struct domain_promotion promotion = { .domain = domain, .mirrors = mirrors };
@@ -135,22 +136,35 @@ static bool is_any(struct domain *domain, const struct domain_mirrors *mirrors,
 	for (int i = 0; i < mirrors->count; i++) {
 		struct mirror mirror = mirror_at(&promotion, i);
 
-		if (is_true(&mirror, deadline))
+		if (borrows_data(&mirror, deadline))
 			return true;
 	}
 	return false;
 }
 
-bool domain_borrows_data(struct domain *domain, const struct domain_mirrors *mirrors,
-	const struct deadline *deadline)
+/* A wrong parameter can name the disk of another VM, which must not see its I/O end. */
+static bool is_open_by_others_only(const struct domain *domain, const struct mirror *mirror)
 {
-	return is_any(domain, mirrors, borrows_data, deadline);
+	for (int i = 0; i < mirror->drbd.volumes; i++)
+		if (opener_is_guest(domain->process.pid, domain->xen, DRBD_MAJOR,
+			    (unsigned)mirror->drbd.minors[i]))
+			return false;
+	return mirror_is_open(mirror);
 }
 
-bool domain_waits_for_data(struct domain *domain, const struct domain_mirrors *mirrors,
-	const struct deadline *deadline)
+bool domain_find_blocking(struct domain_mirrors *ret, struct domain *domain,
+	const struct domain_mirrors *mirrors, const struct deadline *deadline)
 {
-	return is_any(domain, mirrors, waits_for_data, deadline);
+	struct domain_promotion promotion = { .domain = domain, .mirrors = mirrors };
+
+	*ret = (struct domain_mirrors){ .config = mirrors->config };
+	for (int i = 0; i < mirrors->count; i++) {
+		struct mirror mirror = mirror_at(&promotion, i);
+
+		if (waits_for_data(&mirror, deadline) && !is_open_by_others_only(domain, &mirror))
+			memcpy(ret->names[ret->count++], mirrors->names[i], DRBD_NAME_MAX);
+	}
+	return ret->count > 0;
 }
 
 void domain_abandon_io(struct domain *domain, const struct domain_mirrors *mirrors,

@@ -41,7 +41,7 @@ int domain_promotion_run(struct domain_promotion *promotion, const struct deadli
 int domain_demote_all(struct domain *domain, const struct domain_mirrors *mirrors,
 	const struct deadline *deadline);
 
-/* True if something is known to hold the resource with this number open. */
+/* True if something holds the resource with this number open, or if DRBD does not answer. */
 bool domain_is_mirror_open(struct domain *domain, const struct domain_mirrors *mirrors, int number,
 	const struct deadline *deadline);
 
@@ -50,11 +50,11 @@ bool domain_borrows_data(struct domain *domain, const struct domain_mirrors *mir
 	const struct deadline *deadline);
 
 /*
- * True if DRBD has also suspended its I/O (on-no-data-accessible suspend-io). A process that waits
- * for that I/O cannot exit.
+ * Fills those whose I/O DRBD has suspended for that reason (on-no-data-accessible suspend-io), and
+ * that the running VM may wait for. It cannot exit then. False if there are none.
  */
-bool domain_waits_for_data(struct domain *domain, const struct domain_mirrors *mirrors,
-	const struct deadline *deadline);
+bool domain_find_blocking(struct domain_mirrors *ret, struct domain *domain,
+	const struct domain_mirrors *mirrors, const struct deadline *deadline);
 
 /*
  * Ends that wait. DRBD then reports success for the writes that only the local disk has, so the VM

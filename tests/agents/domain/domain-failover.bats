@@ -242,6 +242,7 @@ is_refused() {
 	replica_is 1 'ro:Primary.* s-----'
 	replica_is 2 ro:Secondary
 	cp "$STAND_INS/state" /run/relevo/domain-web-02
+	set_replica 1 "cs:WFConnection ro:Primary/Unknown ds:UpToDate/Outdated"
 	stop 1 web-01
 	replica_is 1 ro:Secondary
 }
