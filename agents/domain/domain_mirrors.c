@@ -148,15 +148,23 @@ static bool is_noted_by_other(const char *resource, const struct domain *domain,
 	return found;
 }
 
-void domain_mirrors_recall(
+bool domain_mirrors_is_disputed(const char *resource, const struct domain *domain)
+{
+	return is_noted_by_other(resource, domain, "");
+}
+
+bool domain_mirrors_recall(
 	struct domain_mirrors *ret, const struct domain_mirrors *mirrors, const char *name)
 {
 	char text[NOTE_MAX];
+	bool is_noted;
 
 	*ret = (struct domain_mirrors){ .config = mirrors->config };
-	if (!read_note(ret, name, text))
+	is_noted = read_note(ret, name, text);
+	if (!is_noted)
 		*ret = *mirrors;
 	ret->text = NULL;
+	return is_noted;
 }
 
 /* A wrong parameter can name the disk of another VM, which must stay primary. */
@@ -212,13 +220,15 @@ int domain_mirrors_demote(struct domain *domain, const struct domain_mirrors *mi
 	const char *name, const char *instance, const struct deadline *deadline)
 {
 	struct domain_mirrors own;
+	bool is_noted = domain_mirrors_recall(&own, mirrors, name);
 	int r;
 
-	domain_mirrors_recall(&own, mirrors, name);
 	for (int i = own.count - 1; i >= 0; i--)
 		if (is_used_by_other(domain, &own, i, name, deadline))
 			remove_name(&own, i);
-	domain_abandon_io(domain, &own, deadline_within_part(deadline, 4));
+	/* The parameter alone does not prove that nothing else waits for this I/O. */
+	if (is_noted)
+		domain_abandon_io(domain, &own, deadline_within_part(deadline, 4));
 	r = domain_demote_all(domain, &own, deadline);
 	return r < 0 ? r : close_window(domain, instance, deadline);
 }
@@ -308,10 +318,6 @@ int domain_mirrors_reload(struct domain *domain, const struct domain_mirrors *mi
 
 		if (wanted && had && !due)
 			continue;
-		if (!wanted && is_used_by_other(domain, &all, i, name, deadline)) {
-			remove_name(&all, i);
-			continue;
-		}
 		one = domain_change_role(domain, &all, i, wanted, deadline, &pending);
 		r = one < 0 ? one : r;
 		if (one == 0 ? !wanted : !had && !pending)

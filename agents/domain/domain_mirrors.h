@@ -43,8 +43,11 @@ int domain_mirrors_reload(struct domain *domain, const struct domain_mirrors *mi
 /* True if the last reload has failed, or was killed. */
 bool domain_mirrors_are_due(const char *name);
 
-/* Fills the mirrors of the state called `name`, or without such a note those of the parameters. */
-void domain_mirrors_recall(
+/* True if another VM on this host has noted the DRBD resource. */
+bool domain_mirrors_is_disputed(const char *resource, const struct domain *domain);
+
+/* Fills the mirrors of the state called `name`. False: it has none, so those of the parameters. */
+bool domain_mirrors_recall(
 	struct domain_mirrors *ret, const struct domain_mirrors *mirrors, const char *name);
 
 /*

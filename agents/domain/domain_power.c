@@ -285,7 +285,7 @@ static bool release_suspended_guest(struct domain *domain, const struct domain_m
 	struct deadline slice = deadline_part(deadline, 3);
 	struct domain_mirrors blocking;
 
-	if (!domain_find_blocking(&blocking, domain, mirrors, &slice) ||
+	if (!domain_find_blocking(&blocking, domain, mirrors, domain_mirrors_is_disputed, &slice) ||
 		!halt_guest(domain, &slice))
 		return false;
 	log_line(LOG_WARNING, "halted guest '%s', because DRBD has no UpToDate disk for its I/O",

@@ -153,7 +153,9 @@ static bool is_open_by_others_only(const struct domain *domain, const struct mir
 }
 
 bool domain_find_blocking(struct domain_mirrors *ret, struct domain *domain,
-	const struct domain_mirrors *mirrors, const struct deadline *deadline)
+	const struct domain_mirrors *mirrors,
+	bool (*is_disputed)(const char *resource, const struct domain *domain),
+	const struct deadline *deadline)
 {
 	struct domain_promotion promotion = { .domain = domain, .mirrors = mirrors };
 
@@ -161,7 +163,9 @@ bool domain_find_blocking(struct domain_mirrors *ret, struct domain *domain,
 	for (int i = 0; i < mirrors->count; i++) {
 		struct mirror mirror = mirror_at(&promotion, i);
 
-		if (waits_for_data(&mirror, deadline) && !is_open_by_others_only(domain, &mirror))
+		if (waits_for_data(&mirror, deadline) &&
+			!(is_disputed(mirror.resource, domain) &&
+				is_open_by_others_only(domain, &mirror)))
 			memcpy(ret->names[ret->count++], mirrors->names[i], DRBD_NAME_MAX);
 	}
 	return ret->count > 0;

@@ -51,10 +51,13 @@ bool domain_borrows_data(struct domain *domain, const struct domain_mirrors *mir
 
 /*
  * Fills those whose I/O DRBD has suspended for that reason (on-no-data-accessible suspend-io), and
- * that the running VM may wait for. It cannot exit then. False if there are none.
+ * that the running VM may wait for. It cannot exit then. One that `is_disputed` is left out if only
+ * others have it open. False if there are none.
  */
 bool domain_find_blocking(struct domain_mirrors *ret, struct domain *domain,
-	const struct domain_mirrors *mirrors, const struct deadline *deadline);
+	const struct domain_mirrors *mirrors,
+	bool (*is_disputed)(const char *resource, const struct domain *domain),
+	const struct deadline *deadline);
 
 /*
  * Ends that wait. DRBD then reports success for the writes that only the local disk has, so the VM

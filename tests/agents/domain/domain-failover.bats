@@ -208,13 +208,20 @@ is_refused() {
 		cp $STAND_INS/demoted $STAND_INS/drbd
 	END
 	cp "$STAND_INS/drbd" "$STAND_INS/demoted"
+	start 1
+	cp /run/relevo/domain-web-01 "$STAND_INS/state"
 	for disk in UpToDate:0 Inconsistent:1; do
 		set_replica 1 "cs:WFConnection ro:Primary/Unknown ds:${disk%:*}/DUnknown" s
+		cp "$STAND_INS/state" /run/relevo/domain-web-01
 		stop 1 web-01
 		[ "$(count_calls 'drbdsetup resume-io')" = "${disk#*:}" ]
 	done
 	write_script /run/tools/drbdadm <<<"echo \"drbdadm \$*\" >>$CALLS"
 	set_replica 1 "cs:Connected ro:Primary/Secondary ds:Inconsistent/Diskless" s
+	stop 1 web-01 # without a state, nothing proves that the disk is this VM's
+	set_replica 1 "cs:Connected ro:Primary/Secondary ds:Inconsistent/Diskless" s
+	[ "$(count_calls 'drbdsetup resume-io')" = 1 ]
+	cp "$STAND_INS/state" /run/relevo/domain-web-01
 	stop 1 web-01
 	[ "$(grep -oE 'force|resume-io' "$CALLS" | xargs)" = 'resume-io force resume-io' ]
 }
