@@ -125,7 +125,7 @@ fresh = '''process 900 libvirtd
 descriptors 30 ringd
 file 0 domain-g1
 '''
-print(*leftovers.compare(fresh, fresh + 'process 3 domain\nprocess 400 qemu-system-x86\n' +
+print(*leftovers.compare(fresh, fresh + 'process 3 domain\nprocess 4123168608 balancer\nprocess 400 qemu-system-x86\n' +
                          'file 0 domain-g3\nfile 0 mirror-r1.resync.lock\n', ['g1', 'g3']))
 print(*leftovers.compare(fresh, fresh.replace('30', '60') +
       'process 100 drbdsetup\nfile 0 window-g1\nrule 0 table ip x\n'), sep='\n')"

@@ -7,6 +7,7 @@ from collections import Counter
 from sites_files import ADDRESSES, GUESTS
 
 OLD_S = 90  # a process that is younger may be at work
+WRAPPED_S = 10 ** 9  # ps reports an age of 130 years for a process that starts while it runs
 THING = re.compile(rf"(?:domain|vip)-({'|'.join((*GUESTS, *ADDRESSES))})\b")  # whose file it is
 MORE_DESCRIPTORS = 24  # a daemon may have so many more, for its clients of this moment
 LIST = """ps -eo ppid=,pid=,etimes=,comm= | while read -r parent pid age name; do
@@ -31,7 +32,7 @@ def parse(text):
 
 
 def names(found, kind, oldest=0):
-    return Counter(name for number, name in found.get(kind, ()) if number >= oldest)
+    return Counter(name for number, name in found.get(kind, ()) if oldest <= number < WRAPPED_S)
 
 
 def most(found):
