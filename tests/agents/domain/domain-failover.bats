@@ -21,7 +21,7 @@ setup() {
 
 teardown() {
 	rm -f /run/tools/{drbdadm,drbdsetup,modprobe}
-	! mountpoint -q "$HELPERS/exclusion" || umount "$HELPERS/exclusion"
+	! mountpoint -q "$HELPERS/exclusion" || umount -l "$HELPERS/exclusion"
 	kill_and_wait -KILL -x mirror || [ $? = 1 ] # the monitors may have left no process
 }
 
