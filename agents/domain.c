@@ -27,6 +27,7 @@
 #include "domain/domain_search.h"
 #include "domain/domain_service.h"
 #include "domain/domain_settings.h"
+#include "domain/domain_suspension.h"
 #include "domain/domain_tuning.h"
 #include "domain/domain_volumes.h"
 #include "drbd/failover_marker.h"
@@ -79,10 +80,11 @@ static int find_guest(struct domain *ret, const struct deadline *deadline)
 static bool save_state(struct domain *domain, const char *problem)
 {
 	int r = domain_remember(domain, problem, call.state);
+	int error = r < 0 ? r : domain_mirrors_adopt(&guest.mirrors, call.state);
 
-	if (r < 0)
+	if (error < 0)
 		log_line(LOG_WARNING, "cannot write the state file '" STATE_DIR "/%s': %s",
-			call.state, strerror(-r));
+			call.state, strerror(-error));
 	return r != 0;
 }
 
@@ -379,7 +381,7 @@ static enum ocf end_guest(struct domain *domain)
 	int r;
 
 	domain_mirrors_recall(&mirrors, &guest.mirrors, call.state);
-	domain_watch_borrowed_data(domain, &mirrors, &call.deadline);
+	domain_watch_borrowed_data(domain, &guest.mirrors, call.state, &call.deadline);
 	begin_replication(domain);
 	keep_config(domain);
 	if (guest.snapshot && !domain_is_deaf(domain, &call.deadline)) {

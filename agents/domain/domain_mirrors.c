@@ -3,7 +3,6 @@
  * domain_mirrors: the list of a guest's mirrors, and the note of it in the state, by which a stop
  * knows what to demote. domain_promotion.c changes the roles.
  */
-#include <dirent.h>
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -16,6 +15,7 @@
 #include "domain.h"
 #include "domain_helper.h"
 #include "domain_mirrors.h"
+#include "domain_owner.h"
 #include "domain_promotion.h"
 #include "drbd/drbd.h"
 #include "drbd/dual_primary_fsm.h"
@@ -128,62 +128,91 @@ static bool is_of_other_vm(const char *name, const struct domain *domain)
 	return state_get(&state, "name", value, sizeof(value)) && strcmp(value, domain->name) != 0;
 }
 
-/* True if the state of another VM on this host has noted this DRBD resource. */
-static bool is_noted_by_other(const char *resource, const struct domain *domain, const char *name)
+struct claim {
+	const char *resource;
+	const struct domain *domain;
+	const char *own_state; /* or NULL */
+};
+
+static bool is_rival_note(const char *name, const void *data)
 {
-	DIR *directory = opendir(STATE_DIR);
-	const struct dirent *entry;
+	const struct claim *claim = data;
 	struct domain_mirrors noted;
 	char text[NOTE_MAX];
-	bool found = false;
 
-	if (!directory)
-		return false;
-	while (!found && (entry = readdir(directory)))
-		found = strncmp(entry->d_name, "domain-", strlen("domain-")) == 0 &&
-			strcmp(entry->d_name, name) != 0 &&
-			read_note(&noted, entry->d_name, text) &&
-			find_name(&noted, resource) >= 0 && is_of_other_vm(entry->d_name, domain);
-	closedir(directory);
-	return found;
-}
-
-bool domain_mirrors_is_disputed(const char *resource, const struct domain *domain)
-{
-	return is_noted_by_other(resource, domain, "");
-}
-
-bool domain_mirrors_recall(
-	struct domain_mirrors *ret, const struct domain_mirrors *mirrors, const char *name)
-{
-	char text[NOTE_MAX];
-	bool is_noted;
-
-	*ret = (struct domain_mirrors){ .config = mirrors->config };
-	is_noted = read_note(ret, name, text);
-	if (!is_noted)
-		*ret = *mirrors;
-	ret->text = NULL;
-	return is_noted;
-}
-
-/* A wrong parameter can name the disk of another VM, which must stay primary. */
-static bool is_used_by_other(struct domain *domain, const struct domain_mirrors *mirrors,
-	int number, const char *name, const struct deadline *deadline)
-{
-	if (!is_noted_by_other(mirrors->names[number], domain, name) ||
-		!domain_is_mirror_open(domain, mirrors, number, deadline))
-		return false;
-	log_line(LOG_WARNING,
-		"leaves DRBD resource '%s' to another guest (correct the parameter mirrors)",
-		mirrors->names[number]);
-	return true;
+	return (!claim->own_state || strcmp(name, claim->own_state) != 0) &&
+	       read_note(&noted, name, text) && find_name(&noted, claim->resource) >= 0 &&
+	       is_of_other_vm(name, claim->domain);
 }
 
 static void remove_name(struct domain_mirrors *mirrors, int number)
 {
 	memmove(mirrors->names[number], mirrors->names[number + 1],
 		(size_t)(--mirrors->count - number) * sizeof(mirrors->names[0]));
+}
+
+/* Two VMs can share a DRBD resource, or a wrong parameter can name the disk of another VM. */
+static bool is_noted_by_other(
+	const struct domain *domain, const struct domain_mirrors *mirrors, int number)
+{
+	const struct claim claim = { mirrors->names[number], domain, mirrors->state };
+
+	return domain_any_state(is_rival_note, &claim);
+}
+
+/*
+ * True if this resource must not demote the mirror. With a note, that holds while another VM's note
+ * has it too and it is open. Without a note no VM of this resource has run, as after a refused
+ * start, so any sign of another user is enough.
+ */
+static bool is_left_to_other(struct domain *domain, const struct domain_mirrors *mirrors,
+	int number, const struct deadline *deadline)
+{
+	bool is_left;
+
+	if (mirrors->state)
+		is_left = is_noted_by_other(domain, mirrors, number) &&
+			  domain_is_mirror_open(domain, mirrors, number, deadline);
+	else
+		is_left = is_noted_by_other(domain, mirrors, number) ||
+			  domain_is_promoted_by_clone(mirrors->names[number]) ||
+			  domain_is_mirror_open(domain, mirrors, number, deadline);
+	if (is_left)
+		log_line(LOG_WARNING, "leaves DRBD resource '%s' to another user",
+			mirrors->names[number]);
+	return is_left;
+}
+
+int domain_mirrors_adopt(const struct domain_mirrors *mirrors, const char *name)
+{
+	struct domain_mirrors noted;
+	char text[NOTE_MAX];
+
+	if (!mirrors->count || read_note(&noted, name, text) || domain_mirrors_are_due(name))
+		return 0;
+	return domain_mirrors_note(mirrors, name);
+}
+
+void domain_mirrors_recall(
+	struct domain_mirrors *ret, const struct domain_mirrors *mirrors, const char *name)
+{
+	char text[NOTE_MAX];
+
+	*ret = (struct domain_mirrors){ .config = mirrors->config, .state = name };
+	if (!read_note(ret, name, text))
+		*ret = *mirrors;
+	ret->text = NULL;
+}
+
+bool domain_mirrors_find_blocking(struct domain_mirrors *ret, struct domain *domain,
+	const struct domain_mirrors *mirrors, const struct deadline *deadline)
+{
+	*ret = *mirrors;
+	for (int i = ret->count - 1; i >= 0; i--)
+		if (!domain_waits_for_data(domain, ret, i, deadline) ||
+			is_noted_by_other(domain, ret, i))
+			remove_name(ret, i);
+	return ret->count > 0;
 }
 
 /*
@@ -220,14 +249,14 @@ int domain_mirrors_demote(struct domain *domain, const struct domain_mirrors *mi
 	const char *name, const char *instance, const struct deadline *deadline)
 {
 	struct domain_mirrors own;
-	bool is_noted = domain_mirrors_recall(&own, mirrors, name);
 	int r;
 
+	domain_mirrors_recall(&own, mirrors, name);
 	for (int i = own.count - 1; i >= 0; i--)
-		if (is_used_by_other(domain, &own, i, name, deadline))
+		if (is_left_to_other(domain, &own, i, deadline))
 			remove_name(&own, i);
 	/* The parameter alone does not prove that nothing else waits for this I/O. */
-	if (is_noted)
+	if (own.state)
 		domain_abandon_io(domain, &own, deadline_within_part(deadline, 4));
 	r = domain_demote_all(domain, &own, deadline);
 	return r < 0 ? r : close_window(domain, instance, deadline);
@@ -306,6 +335,7 @@ int domain_mirrors_reload(struct domain *domain, const struct domain_mirrors *mi
 	state_get(&state, KEY, text, sizeof(text));
 	if (r < 0 || (!due && strcmp(text, list) == 0) || parse_names(&noted, DOMAIN_MIRRORS_NOTED))
 		return 0;
+	all.state = name;
 	r = begin_change(domain, &all, &noted, name);
 	if (r < 0) {
 		note_change(&noted, true, name);
@@ -318,6 +348,10 @@ int domain_mirrors_reload(struct domain *domain, const struct domain_mirrors *mi
 
 		if (wanted && had && !due)
 			continue;
+		if (!wanted && is_left_to_other(domain, &all, i, deadline)) {
+			remove_name(&all, i);
+			continue;
+		}
 		one = domain_change_role(domain, &all, i, wanted, deadline, &pending);
 		r = one < 0 ? one : r;
 		if (one == 0 ? !wanted : !had && !pending)

@@ -32,6 +32,9 @@ void domain_mirrors_list(const struct domain_mirrors *mirrors, char list[WINDOW_
 /* Notes their names in the state called `name`, which must exist. */
 int domain_mirrors_note(const struct domain_mirrors *mirrors, const char *name);
 
+/* The same unless that state has a note, for a running VM that this resource has not started. */
+int domain_mirrors_adopt(const struct domain_mirrors *mirrors, const char *name);
+
 /*
  * For a running guest: makes those primary that the state called `name` does not have yet, and
  * those secondary that only it has, unless the guest still uses them. 0, or -errno and the last
@@ -43,16 +46,20 @@ int domain_mirrors_reload(struct domain *domain, const struct domain_mirrors *mi
 /* True if the last reload has failed, or was killed. */
 bool domain_mirrors_are_due(const char *name);
 
-/* True if another VM on this host has noted the DRBD resource. */
-bool domain_mirrors_is_disputed(const char *resource, const struct domain *domain);
-
-/* Fills the mirrors of the state called `name`. False: it has none, so those of the parameters. */
-bool domain_mirrors_recall(
+/* Fills the mirrors of the state called `name`, or those of the parameters if it has none. */
+void domain_mirrors_recall(
 	struct domain_mirrors *ret, const struct domain_mirrors *mirrors, const char *name);
 
 /*
- * After the guest has ended: makes those mirrors secondary, except one that another VM has noted
- * and that is still open. It also closes what is open of the instance's migration window.
+ * Of the recalled `mirrors` of a running VM, fills those whose suspended I/O the VM may wait for,
+ * and that no other VM has noted. False if there are none.
+ */
+bool domain_mirrors_find_blocking(struct domain_mirrors *ret, struct domain *domain,
+	const struct domain_mirrors *mirrors, const struct deadline *deadline);
+
+/*
+ * After the guest has ended: makes those mirrors secondary, except one that has another
+ * user. It also closes what is open of the instance's migration window.
  * Tries again until the deadline, except if something holds a mirror open (-EBUSY) or only
  * root may read the instance's records (-EACCES). A window that cannot be closed is only logged.
  */

@@ -62,8 +62,24 @@ static bool has_value(const struct state *state, const char *key, const char *wa
 	return state_get(state, key, value, sizeof(value)) && strcmp(value, wanted) == 0;
 }
 
-static bool remembers_vm(const char *name, const struct domain *vm)
+bool domain_any_state(bool (*matches)(const char *name, const void *data), const void *data)
 {
+	DIR *directory = opendir(STATE_DIR);
+	const struct dirent *entry;
+	bool found = false;
+
+	if (!directory)
+		return false;
+	while (!found && (entry = readdir(directory)))
+		found = strncmp(entry->d_name, STATE_PREFIX, strlen(STATE_PREFIX)) == 0 &&
+			matches(entry->d_name, data);
+	closedir(directory);
+	return found;
+}
+
+static bool remembers_vm(const char *name, const void *data)
+{
+	const struct domain *vm = data;
 	char text[PROCESS_TEXT_MAX];
 	struct state state;
 
@@ -82,16 +98,7 @@ static bool remembers_vm(const char *name, const struct domain *vm)
 
 bool domain_is_managed(const struct domain *vm)
 {
-	DIR *directory = opendir(STATE_DIR);
-	const struct dirent *entry;
-	bool found = false;
-
-	if (!directory)
-		return false;
-	while (!found && (entry = readdir(directory)))
-		found = remembers_vm(entry->d_name, vm);
-	closedir(directory);
-	return found;
+	return domain_any_state(remembers_vm, vm);
 }
 
 /* The value of the parameter that selects the VM. */

@@ -23,6 +23,9 @@ const char *domain_status_directory(const char *uri);
 enum guest_tag_owner domain_read_tag(
 	const struct domain *vm, const char *state, struct guest_tag *ret);
 
+/* True if `matches` accepts the name of one of this agent's states on this host. */
+bool domain_any_state(bool (*matches)(const char *name, const void *data), const void *data);
+
 /* True if the state of some resource has this very process or Xen domain. */
 bool domain_is_managed(const struct domain *vm);
 

@@ -14,7 +14,6 @@
 #include "base/deadline.h"
 #include "base/helper.h"
 #include "base/log.h"
-#include "base/parallel.h"
 #include "base/process.h"
 #include "base/state.h"
 #include "domain.h"
@@ -25,8 +24,8 @@
 #include "domain_lease.h"
 #include "domain_mirrors.h"
 #include "domain_power.h"
-#include "domain_promotion.h"
 #include "domain_settings.h"
+#include "domain_suspension.h"
 #include "domain_tuning.h"
 #include "domain_volumes.h"
 #include "guest/guest_claim.h"
@@ -262,76 +261,6 @@ static int abort_start(struct domain *domain, const struct deadline *deadline)
 	return r;
 }
 
-/* True if the guest executes nothing any more. Neither way waits for its pending I/O. */
-static bool halt_guest(struct domain *domain, const struct deadline *deadline)
-{
-	char id[16];
-	const char *argv[] = { "xl", "pause", id, NULL };
-	struct child child = { .argv = argv, .guard = domain->guard };
-
-	if (!domain->evidence.in_xen)
-		return domain->process.pid && process_signal(&domain->process, SIGKILL) == 0;
-	snprintf(id, sizeof(id), "%d", domain->xen);
-	return child_run(&child, deadline) == 0 && child.status == 0;
-}
-
-/*
- * A guest cannot end while DRBD holds its I/O, and must not see the result of that I/O.
- * True if it was halted.
- */
-static bool release_suspended_guest(struct domain *domain, const struct domain_mirrors *mirrors,
-	const struct deadline *deadline)
-{
-	struct deadline slice = deadline_part(deadline, 3);
-	struct domain_mirrors blocking;
-
-	if (!domain_find_blocking(&blocking, domain, mirrors, domain_mirrors_is_disputed, &slice) ||
-		!halt_guest(domain, &slice))
-		return false;
-	log_line(LOG_WARNING, "halted guest '%s', because DRBD has no UpToDate disk for its I/O",
-		domain->name);
-	domain_abandon_io(domain, &blocking, &slice);
-	return true;
-}
-
-/* How often DRBD is checked during an action on the peer's data, in ms. */
-#define WATCH_INTERVAL 1000
-
-struct data_watch {
-	struct domain domain;
-	const struct domain_mirrors *mirrors;
-	struct deadline deadline;
-	struct process agent;
-};
-
-/* In a detached process, until the agent exits. */
-static void watch_data(void *data)
-{
-	struct data_watch *watch = data;
-	const struct deadline *deadline = &watch->deadline;
-
-	watch->domain.guard = NULL;
-	do {
-		if (domain_is_running(&watch->domain, deadline_within(deadline, WATCH_INTERVAL)) ==
-				1 &&
-			release_suspended_guest(&watch->domain, watch->mirrors, deadline) &&
-			watch->domain.evidence.in_xen)
-			destroy_by_xl(&watch->domain, deadline); /* Xen has only paused it */
-	} while (deadline_left(deadline) > 0 &&
-		 process_wait(&watch->agent, deadline_within(deadline, WATCH_INTERVAL)) ==
-			 -ETIMEDOUT);
-}
-
-void domain_watch_borrowed_data(const struct domain *domain, const struct domain_mirrors *mirrors,
-	const struct deadline *deadline)
-{
-	struct data_watch watch = { .domain = *domain, .mirrors = mirrors, .deadline = *deadline };
-
-	if (domain_borrows_data(&watch.domain, mirrors, deadline) &&
-		process_look(getpid(), &watch.agent) == 0)
-		detached_run(watch_data, &watch, deadline_left(deadline) / 1000 + 1);
-}
-
 /* Ends the guest by force: DOMAIN_DESTROYED, DOMAIN_KILLED or -errno. */
 static int destroy_guest(struct domain *domain, const struct deadline *deadline)
 {
@@ -408,7 +337,7 @@ int domain_end(struct domain *domain, const struct domain_mirrors *mirrors, cons
 		return DOMAIN_SHUT_DOWN;
 	/* Then the guest has ended, and only has to be removed. */
 	by_itself = domain_judge(&domain->evidence) == DOMAIN_ENDED;
-	release_suspended_guest(domain, mirrors, &rest);
+	domain_release_suspended(domain, mirrors, &rest);
 	r = destroy_guest(domain, &rest);
 	return r >= 0 && by_itself ? DOMAIN_SHUT_DOWN : r;
 }
@@ -583,7 +512,7 @@ static int restore_or_create(struct domain *domain, const char *path,
 	return r;
 }
 
-/* Makes the mirrors secondary and the volumes inactive again, and removes the state. */
+/* Releases the mirrors and the volumes. If that fails, the state stays for the next stop. */
 static void clean_up(const struct domain *domain, const char *name)
 {
 	struct deadline slice = deadline_start(DEMOTE_TIMEOUT);
@@ -594,7 +523,8 @@ static void clean_up(const struct domain *domain, const char *name)
 		domain_volumes_deactivate(&refused, name, &slice) < 0)
 		log_line(LOG_WARNING, "guest '%s' was not started, but %s", domain->name,
 			refused.why);
-	state_remove(name);
+	else
+		state_remove(name);
 }
 
 static int start_from(struct domain *domain, const char *path, const char *name,
@@ -614,7 +544,7 @@ static int start_from(struct domain *domain, const char *path, const char *name,
 		clean_up(domain, name);
 		return DOMAIN_REFUSED;
 	}
-	domain_watch_borrowed_data(domain, &guest.mirrors, deadline);
+	domain_watch_borrowed_data(domain, &guest.mirrors, name, deadline);
 	domain_firmware_stop(domain, NULL, name, deadline); /* of a guest that ended by itself */
 	if (guest.firmware_store && domain_firmware_restore(domain, guest.firmware_store,
 					    guest.claim.config, name, deadline) < 0)

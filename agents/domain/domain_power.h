@@ -38,13 +38,6 @@ int domain_await_end(struct domain *domain, const struct deadline *deadline);
 /* True for a guest that cannot react to a request to shut down, as it is paused or not yet up. */
 bool domain_is_deaf(struct domain *domain, const struct deadline *deadline);
 
-/*
- * For a guest whose data is on the DRBD peer only: ends it if DRBD loses that data before this
- * action ends. A start, save or shutdown would otherwise wait for the disk until its timeout.
- */
-void domain_watch_borrowed_data(const struct domain *domain, const struct domain_mirrors *mirrors,
-	const struct deadline *deadline);
-
 enum domain_end {
 	DOMAIN_SHUT_DOWN, /* by itself, when it was asked */
 	DOMAIN_DESTROYED, /* by force, through libvirt */

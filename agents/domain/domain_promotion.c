@@ -123,9 +123,15 @@ static bool borrows_data(struct mirror *mirror, const struct deadline *deadline)
 	       drbd->disk < DRBD_UPTODATE;
 }
 
+/* A file system or a device on top is not halted with the VM, so its I/O must keep waiting. */
 static bool waits_for_data(struct mirror *mirror, const struct deadline *deadline)
 {
-	return borrows_data(mirror, deadline) && mirror->drbd.suspended;
+	if (!borrows_data(mirror, deadline) || !mirror->drbd.suspended)
+		return false;
+	for (int i = 0; i < mirror->drbd.volumes; i++)
+		if (opener_is_stacked(DRBD_MAJOR, (unsigned)mirror->drbd.minors[i]))
+			return false;
+	return true;
 }
 
 bool domain_borrows_data(struct domain *domain, const struct domain_mirrors *mirrors,
@@ -142,33 +148,13 @@ bool domain_borrows_data(struct domain *domain, const struct domain_mirrors *mir
 	return false;
 }
 
-/* A wrong parameter can name the disk of another VM, which must not see its I/O end. */
-static bool is_open_by_others_only(const struct domain *domain, const struct mirror *mirror)
-{
-	for (int i = 0; i < mirror->drbd.volumes; i++)
-		if (opener_is_guest(domain->process.pid, domain->xen, DRBD_MAJOR,
-			    (unsigned)mirror->drbd.minors[i]))
-			return false;
-	return mirror_is_open(mirror);
-}
-
-bool domain_find_blocking(struct domain_mirrors *ret, struct domain *domain,
-	const struct domain_mirrors *mirrors,
-	bool (*is_disputed)(const char *resource, const struct domain *domain),
+bool domain_waits_for_data(struct domain *domain, const struct domain_mirrors *mirrors, int number,
 	const struct deadline *deadline)
 {
 	struct domain_promotion promotion = { .domain = domain, .mirrors = mirrors };
+	struct mirror mirror = mirror_at(&promotion, number);
 
-	*ret = (struct domain_mirrors){ .config = mirrors->config };
-	for (int i = 0; i < mirrors->count; i++) {
-		struct mirror mirror = mirror_at(&promotion, i);
-
-		if (waits_for_data(&mirror, deadline) &&
-			!(is_disputed(mirror.resource, domain) &&
-				is_open_by_others_only(domain, &mirror)))
-			memcpy(ret->names[ret->count++], mirrors->names[i], DRBD_NAME_MAX);
-	}
-	return ret->count > 0;
+	return waits_for_data(&mirror, deadline);
 }
 
 void domain_abandon_io(struct domain *domain, const struct domain_mirrors *mirrors,
@@ -221,12 +207,19 @@ static int count_below(struct cover *cover, const struct mirror *mirror, char re
 	return below;
 }
 
+bool domain_is_promoted_by_clone(const char *resource)
+{
+	struct mirror_record record;
+
+	mirror_record_find(&record, resource);
+	return record.cluster && !record.consumer;
+}
+
 /* Can this mirror be promoted for the guest? */
 static int check_mirror(struct domain *domain, struct mirror *mirror, struct cover *cover,
 	const struct deadline *deadline)
 {
 	const char *name = mirror->resource;
-	struct mirror_record record;
 	char gone[512];
 	int r = mirror_look(mirror, true, deadline), below;
 
@@ -244,11 +237,13 @@ static int check_mirror(struct domain *domain, struct mirror *mirror, struct cov
 	cover->covered += below;
 	if (!below)
 		cover->surplus = name;
-	mirror_record_find(&record, name);
-	if (record.cluster && !record.consumer)
+	if (domain_is_promoted_by_clone(name))
 		return domain_fail(domain, -ENOTSUP,
 			"DRBD resource '%s' is in a promotable clone (make that a plain clone with role_by=consumer; or remove the resource from the parameter mirrors)",
 			name);
+	if (!below && mirror->drbd.role == DRBD_PRIMARY && mirror_is_open(mirror))
+		return domain_fail(domain, -ENODEV,
+			"DRBD resource '%s' holds none of the guest's disks, and is in use", name);
 	/* Both are primary during a migration: the guest may be on its way here, or from here. */
 	if (mirror->drbd.role == DRBD_PRIMARY && drbd_peer_is_primary(&mirror->drbd))
 		return domain_fail(domain, -EAGAIN,

@@ -28,8 +28,8 @@ struct domain_promotion {
 
 /*
  * Checks that all can be promoted. Each disk of the VM's `file` (NULL: not checked) that is DRBD's
- * must have one of them. -ENODEV if one is below no disk while a disk has none, -ENOTSUP if its
- * clone is promotable; after another error the next try may succeed.
+ * must have one of them. -ENODEV if one is below no disk, and either is in use or a disk has none;
+ * -ENOTSUP if its clone is promotable. After another error the next try may succeed.
  */
 int domain_promotion_check(
 	struct domain_promotion *promotion, const char *file, const struct deadline *deadline);
@@ -41,6 +41,9 @@ int domain_promotion_run(struct domain_promotion *promotion, const struct deadli
 int domain_demote_all(struct domain *domain, const struct domain_mirrors *mirrors,
 	const struct deadline *deadline);
 
+/* True if Pacemaker sets the role of this DRBD resource, through a promotable clone. */
+bool domain_is_promoted_by_clone(const char *resource);
+
 /* True if something holds the resource with this number open, or if DRBD does not answer. */
 bool domain_is_mirror_open(struct domain *domain, const struct domain_mirrors *mirrors, int number,
 	const struct deadline *deadline);
@@ -50,13 +53,11 @@ bool domain_borrows_data(struct domain *domain, const struct domain_mirrors *mir
 	const struct deadline *deadline);
 
 /*
- * Fills those whose I/O DRBD has suspended for that reason (on-no-data-accessible suspend-io), and
- * that the running VM may wait for. It cannot exit then. One that `is_disputed` is left out if only
- * others have it open. False if there are none.
+ * True if DRBD has suspended the I/O of the resource with this number for that reason
+ * (on-no-data-accessible suspend-io). A VM that waits for this I/O cannot exit. False if a file
+ * system or another device is on top of the resource.
  */
-bool domain_find_blocking(struct domain_mirrors *ret, struct domain *domain,
-	const struct domain_mirrors *mirrors,
-	bool (*is_disputed)(const char *resource, const struct domain *domain),
+bool domain_waits_for_data(struct domain *domain, const struct domain_mirrors *mirrors, int number,
 	const struct deadline *deadline);
 
 /*

@@ -339,36 +339,27 @@ static bool find_holder(const char *path, char *text, size_t size)
 	return holder != NULL;
 }
 
-/* The id of a Xen domain to which blkback serves the device, or -1. */
-static long find_xen_domain(const char *backends, unsigned major, unsigned minor)
+bool opener_find_xen(const char *backends, unsigned major, unsigned minor, char *text, size_t size)
 {
 	DIR *folder = opendir(backends);
 	const char *name;
 	char wanted[24];
-	long id = -1;
+	bool found = false;
 
 	snprintf(wanted, sizeof(wanted), "%x:%x\n", major, minor);
-	while (id < 0 && (name = next_name(folder))) {
+	while (!found && (name = next_name(folder))) {
 		char path[PATH_MAX], device[sizeof(wanted)] = "";
 
 		snprintf(path, sizeof(path), "%s/%s/physical_device", backends, name);
-		if (strncmp(name, "vbd-", 4) == 0 &&
+		found = strncmp(name, "vbd-", 4) == 0 &&
 			file_read(path, device, sizeof(device) - 1) > 0 &&
-			strcmp(device, wanted) == 0)
-			id = strtol(name + 4, NULL, 10);
+			strcmp(device, wanted) == 0;
+		if (found)
+			snprintf(text, size, "Xen domain %ld", strtol(name + 4, NULL, 10));
 	}
 	if (folder)
 		closedir(folder);
-	return id;
-}
-
-bool opener_find_xen(const char *backends, unsigned major, unsigned minor, char *text, size_t size)
-{
-	long id = find_xen_domain(backends, major, minor);
-
-	if (id >= 0)
-		snprintf(text, size, "Xen domain %ld", id);
-	return id >= 0;
+	return found;
 }
 
 /* What processes are searched for: a file by its path, or a device if that is NULL. */
@@ -461,14 +452,13 @@ void opener_name(const char *name, unsigned major, unsigned minor, char *text, s
 		snprintf(text, size, "the kernel");
 }
 
-bool opener_is_guest(pid_t pid, int xen, unsigned major, unsigned minor)
+bool opener_is_stacked(unsigned major, unsigned minor)
 {
-	const struct target target = { .device = makedev(major, minor) };
-	char number[16];
+	char holders[64], text[NAME_MAX + 32];
 
-	snprintf(number, sizeof(number), "%d", (int)pid);
-	return (pid > 0 && has_open(number, &target)) ||
-	       (xen > 0 && find_xen_domain(XEN_BACKENDS, major, minor) == xen);
+	snprintf(holders, sizeof(holders), "/sys/dev/block/%u:%u/holders", major, minor);
+	return find_mount(major, minor, text, sizeof(text)) ||
+	       find_holder(holders, text, sizeof(text));
 }
 
 bool opener_find(const char *path, char *text, size_t size)

@@ -86,8 +86,8 @@ long long meminfo_read(const char *key);
  */
 void opener_name(const char *name, unsigned major, unsigned minor, char *text, size_t size);
 
-/* True if this process or this Xen domain has the device open; either may be 0. */
-bool opener_is_guest(pid_t pid, int xen, unsigned major, unsigned minor);
+/* True if the device is mounted, or if another block device is built on it. */
+bool opener_is_stacked(unsigned major, unsigned minor);
 
 /* Names one of the device or file at `path`, a mount or a device on top of it too; false: none. */
 bool opener_find(const char *path, char *text, size_t size);

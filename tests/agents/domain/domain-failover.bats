@@ -22,6 +22,7 @@ setup() {
 teardown() {
 	rm -f /run/tools/{drbdadm,drbdsetup,modprobe}
 	! mountpoint -q "$HELPERS/exclusion" || umount -l "$HELPERS/exclusion"
+	[ -z "${holder-}" ] || close_disk
 	kill_and_wait -KILL -x mirror || [ $? = 1 ] # the monitors may have left no process
 }
 
@@ -42,6 +43,18 @@ start() { # NUMBER [VARIABLE...]
 
 stop() { # NUMBER MIRRORS
 	call domain "web-0$1" stop OCF_RESKEY_{config="$STAND_INS/web-0$1.xml",mirrors="$2",hypervisor=test:///default}
+}
+
+open_disk() { # NUMBER: a process holds it open until close_disk
+	python3 -c "import os, signal; os.open('/dev/drbd$1', os.O_PATH); print(flush=True); signal.pause()" \
+		>"$STAND_INS/opened" 3>&- &
+	holder=$!
+	until_true 10 test -s "$STAND_INS/opened"
+}
+
+close_disk() {
+	kill_and_wait -KILL --pid "$holder"
+	holder=
 }
 
 end_failover() {
@@ -233,19 +246,55 @@ is_refused() {
 	replica_is 1 ro:Secondary
 }
 
-@test "if two VMs name one disk, a stop leaves it alone while it is open, and demotes it afterwards" {
-	local holder
+@test "a VM that also names a disk in use is not started, and its stop leaves that disk alone" {
 	start 1
+	open_disk 1
+	mv /run/relevo/domain-web-01 "$STAND_INS/state" # the user need not be a VM
+	run -5 start 2 OCF_RESKEY_mirrors='web-02 web-01'
+	[[ $output == *"'web-01' holds none of the guest's disks, and is in use"* ]]
+	stop 2 'web-02 web-01'
+	replica_is 1 ro:Primary
+	replica_is 2 ro:Secondary
+	close_disk
+	mv "$STAND_INS/state" /run/relevo/domain-web-01 # as before QEMU has opened the disk
+	stop 2 'web-02 web-01'
+	replica_is 1 ro:Primary
+}
+
+@test "a VM that a probe has found gets a note of its disks" {
+	start 1
+	rm /run/relevo/domain-web-01
+	call domain web-01 monitor OCF_RESKEY_{config="$STAND_INS/web-01.xml",mirrors=web-01,hypervisor=test:///default}
+	grep -x mirrors=web-01 /run/relevo/domain-web-01
+}
+
+@test "a reload that corrects mirrors leaves the other VM's disk alone" {
 	start 2 OCF_RESKEY_mirrors='web-02 web-01'
-	python3 -c 'import os, signal; os.open("/dev/drbd1", os.O_PATH); print(flush=True); signal.pause()' \
-		>"$STAND_INS/opened" 3>&- &
-	holder=$!
-	until_true 10 test -s "$STAND_INS/opened"
+	start 1
+	open_disk 1
+	call domain web-02 reload-agent OCF_RESKEY_{config="$STAND_INS/web-02.xml",mirrors=web-02,hypervisor=test:///default}
+	grep -x mirrors=web-02 /run/relevo/domain-web-02
+	replica_is 1 ro:Primary
+}
+
+@test "the stop after a refused start does not demote the disk of a promotable clone" {
+	set_replica 1 "cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate"
+	run -8 call mirror web-01-mirror monitor OCF_RESKEY_drbd_resource=web-01 \
+		OCF_RESKEY_CRM_meta_{interval=10000,clone_max=2,promotable=true,promoted_max=1,notify=true}
+	run ! start 1
+	[[ $output == *"is in a promotable clone"* ]]
+	stop 1 web-01
+	replica_is 1 ro:Primary
+}
+
+@test "if two VMs name one disk, a stop leaves it alone while it is open, and demotes it afterwards" {
+	start 2 OCF_RESKEY_mirrors='web-02 web-01'
+	start 1
+	open_disk 1
 	set_replica 1 "cs:WFConnection ro:Primary/Unknown ds:Inconsistent/DUnknown" s
 	cp /run/relevo/domain-web-02 "$STAND_INS/state"
-	run stop 2 'web-02 web-01'
-	kill_and_wait -KILL --pid "$holder"
-	[ "$status" = 0 ]
+	stop 2 'web-02 web-01'
+	close_disk
 	replica_is 1 'ro:Primary.* s-----'
 	replica_is 2 ro:Secondary
 	cp "$STAND_INS/state" /run/relevo/domain-web-02
