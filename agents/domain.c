@@ -79,8 +79,10 @@ static int find_guest(struct domain *ret, const struct deadline *deadline)
 /* Saves the guest's state with its problem (or NULL). True if that was not logged before. */
 static bool save_state(struct domain *domain, const char *problem)
 {
+	/* A VM that a probe has found gets the note that a start would have written. */
+	bool is_adopted = guest.mirrors.count && !domain_is_remembered(call.state);
 	int r = domain_remember(domain, problem, call.state);
-	int error = r < 0 ? r : domain_mirrors_adopt(&guest.mirrors, call.state);
+	int error = r >= 0 && is_adopted ? domain_mirrors_note(&guest.mirrors, call.state) : r;
 
 	if (error < 0)
 		log_line(LOG_WARNING, "cannot write the state file '" STATE_DIR "/%s': %s",

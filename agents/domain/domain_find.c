@@ -131,6 +131,14 @@ static int domain_recall(struct domain *domain, const char *name)
 	return 1;
 }
 
+bool domain_is_remembered(const char *name)
+{
+	char value[DOMAIN_NAME_MAX];
+	struct state state;
+
+	return state_load(&state, name) == 0 && state_get(&state, "name", value, sizeof(value));
+}
+
 int domain_remember(struct domain *domain, const char *problem, const char *name)
 {
 	char process[PROCESS_TEXT_MAX] = "", number[16] = "";

@@ -30,6 +30,9 @@ int domain_identify(
  */
 int domain_remember(struct domain *domain, const char *problem, const char *name);
 
+/* True if the state called `name` has a guest. */
+bool domain_is_remembered(const char *name);
+
 /*
  * Looks for the guest that the state called `name` remembers and, if that does not run here, for
  * the one of `claim`, and last among all guests (domain_search.h). If the state cannot be read,

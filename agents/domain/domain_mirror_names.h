@@ -11,6 +11,7 @@
 
 struct domain_mirrors {
 	const char *text, *config; /* the list as given; path of DRBD's configuration */
+	const char *file;          /* the VM's definition; or NULL */
 	const char *store;         /* the firmware store, which counts as a disk; or NULL */
 	const char *state;         /* the state from which the names were recalled; or NULL */
 	int count;

@@ -5,6 +5,7 @@
  */
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <syslog.h>
 
@@ -20,6 +21,7 @@
 #include "drbd/drbd.h"
 #include "drbd/dual_primary_fsm.h"
 #include "drbd/window.h"
+#include "guest/xen.h"
 
 /* The keys in the state: those that may be primary for the guest; and a reload is unfinished. */
 #define KEY     "mirrors"
@@ -118,6 +120,7 @@ static bool is_of_other_vm(const char *name, const struct domain *domain)
 {
 	char value[DOMAIN_NAME_MAX];
 	struct process process;
+	struct xen_state xen;
 	struct state state;
 
 	if (state_load(&state, name) < 0)
@@ -125,6 +128,9 @@ static bool is_of_other_vm(const char *name, const struct domain *domain)
 	if (state_get(&state, "process", value, sizeof(value)) &&
 		process_parse(value, &process) == 0)
 		return process.pid != domain->process.pid && process_alive(&process);
+	if (state_get(&state, "xen", value, sizeof(value)) &&
+		xen_get_state((int)strtol(value, NULL, 10), &xen) == -ESRCH)
+		return false;
 	return state_get(&state, "name", value, sizeof(value)) && strcmp(value, domain->name) != 0;
 }
 
@@ -161,9 +167,9 @@ static bool is_noted_by_other(
 }
 
 /*
- * True if this resource must not demote the mirror. With a note, that holds while another VM's note
- * has it too and it is open. Without a note no VM of this resource has run, as after a refused
- * start, so any sign of another user is enough.
+ * True if the mirror is proved to have another user, so that this resource must not demote it. A
+ * resource without a note has not started its VM, or the start has failed. It may still have
+ * promoted the mirror, so an open device proves nothing then.
  */
 static bool is_left_to_other(struct domain *domain, const struct domain_mirrors *mirrors,
 	int number, const struct deadline *deadline)
@@ -176,21 +182,12 @@ static bool is_left_to_other(struct domain *domain, const struct domain_mirrors 
 	else
 		is_left = is_noted_by_other(domain, mirrors, number) ||
 			  domain_is_promoted_by_clone(mirrors->names[number]) ||
-			  domain_is_mirror_open(domain, mirrors, number, deadline);
+			  (domain_is_mirror_open(domain, mirrors, number, deadline) &&
+				  domain_is_surplus(domain, mirrors, number, deadline));
 	if (is_left)
 		log_line(LOG_WARNING, "leaves DRBD resource '%s' to another user",
 			mirrors->names[number]);
 	return is_left;
-}
-
-int domain_mirrors_adopt(const struct domain_mirrors *mirrors, const char *name)
-{
-	struct domain_mirrors noted;
-	char text[NOTE_MAX];
-
-	if (!mirrors->count || read_note(&noted, name, text) || domain_mirrors_are_due(name))
-		return 0;
-	return domain_mirrors_note(mirrors, name);
 }
 
 void domain_mirrors_recall(
@@ -198,7 +195,8 @@ void domain_mirrors_recall(
 {
 	char text[NOTE_MAX];
 
-	*ret = (struct domain_mirrors){ .config = mirrors->config, .state = name };
+	*ret = *mirrors;
+	ret->state = name;
 	if (!read_note(ret, name, text))
 		*ret = *mirrors;
 	ret->text = NULL;
@@ -210,7 +208,8 @@ bool domain_mirrors_find_blocking(struct domain_mirrors *ret, struct domain *dom
 	*ret = *mirrors;
 	for (int i = ret->count - 1; i >= 0; i--)
 		if (!domain_waits_for_data(domain, ret, i, deadline) ||
-			is_noted_by_other(domain, ret, i))
+			is_noted_by_other(domain, ret, i) ||
+			domain_is_surplus(domain, ret, i, deadline))
 			remove_name(ret, i);
 	return ret->count > 0;
 }
@@ -248,25 +247,27 @@ static int close_window(
 int domain_mirrors_demote(struct domain *domain, const struct domain_mirrors *mirrors,
 	const char *name, const char *instance, const struct deadline *deadline)
 {
-	struct domain_mirrors own;
+	struct deadline slice = deadline_part(deadline, 4);
+	struct domain_mirrors own, blocking;
 	int r;
 
 	domain_mirrors_recall(&own, mirrors, name);
 	for (int i = own.count - 1; i >= 0; i--)
-		if (is_left_to_other(domain, &own, i, deadline))
+		if (is_left_to_other(domain, &own, i, &slice))
 			remove_name(&own, i);
+	slice = deadline_part(deadline, 4);
 	/* The parameter alone does not prove that nothing else waits for this I/O. */
-	if (own.state)
-		domain_abandon_io(domain, &own, deadline_within_part(deadline, 4));
+	if (own.state && domain_mirrors_find_blocking(&blocking, domain, &own, &slice))
+		domain_abandon_io(domain, &blocking, &slice);
 	r = domain_demote_all(domain, &own, deadline);
 	return r < 0 ? r : close_window(domain, instance, deadline);
 }
 
 int domain_mirrors_promote(struct domain *domain, const struct domain_mirrors *mirrors,
-	const char *file, const char *name, const struct deadline *deadline)
+	const char *name, const struct deadline *deadline)
 {
 	struct domain_promotion promotion = { .domain = domain, .mirrors = mirrors };
-	int r = domain_promotion_check(&promotion, file, deadline);
+	int r = domain_promotion_check(&promotion, deadline);
 
 	if (r < 0)
 		return r;

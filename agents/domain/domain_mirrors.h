@@ -24,16 +24,13 @@ const char *domain_mirrors_parse(struct domain_mirrors *mirrors);
  * errors are those of domain_promotion_check().
  */
 int domain_mirrors_promote(struct domain *domain, const struct domain_mirrors *mirrors,
-	const char *file, const char *name, const struct deadline *deadline);
+	const char *name, const struct deadline *deadline);
 
 /* Writes the names with blanks between. */
 void domain_mirrors_list(const struct domain_mirrors *mirrors, char list[WINDOW_TEXT_MAX]);
 
 /* Notes their names in the state called `name`, which must exist. */
 int domain_mirrors_note(const struct domain_mirrors *mirrors, const char *name);
-
-/* The same unless that state has a note, for a running VM that this resource has not started. */
-int domain_mirrors_adopt(const struct domain_mirrors *mirrors, const char *name);
 
 /*
  * For a running guest: makes those primary that the state called `name` does not have yet, and
@@ -51,8 +48,8 @@ void domain_mirrors_recall(
 	struct domain_mirrors *ret, const struct domain_mirrors *mirrors, const char *name);
 
 /*
- * Of the recalled `mirrors` of a running VM, fills those whose suspended I/O the VM may wait for,
- * and that no other VM has noted. False if there are none.
+ * Of the recalled `mirrors`, fills those whose I/O is suspended and has no other user: no other VM
+ * has noted them, and the VM's definition does not disown them. False if there are none.
  */
 bool domain_mirrors_find_blocking(struct domain_mirrors *ret, struct domain *domain,
 	const struct domain_mirrors *mirrors, const struct deadline *deadline);

@@ -512,7 +512,7 @@ static int restore_or_create(struct domain *domain, const char *path,
 	return r;
 }
 
-/* Releases the mirrors and the volumes. If that fails, the state stays for the next stop. */
+/* Makes the mirrors secondary and the volumes inactive again, and removes the state. */
 static void clean_up(const struct domain *domain, const char *name)
 {
 	struct deadline slice = deadline_start(DEMOTE_TIMEOUT);
@@ -523,8 +523,7 @@ static void clean_up(const struct domain *domain, const char *name)
 		domain_volumes_deactivate(&refused, name, &slice) < 0)
 		log_line(LOG_WARNING, "guest '%s' was not started, but %s", domain->name,
 			refused.why);
-	else
-		state_remove(name);
+	state_remove(name);
 }
 
 static int start_from(struct domain *domain, const char *path, const char *name,
@@ -535,7 +534,7 @@ static int start_from(struct domain *domain, const char *path, const char *name,
 	if (r < 0)
 		return domain_fail(domain, r, "cannot write the state file '" STATE_DIR "/%s': %s",
 			name, strerror(-r));
-	r = domain_mirrors_promote(domain, &guest.mirrors, guest.claim.config, name, deadline);
+	r = domain_mirrors_promote(domain, &guest.mirrors, name, deadline);
 	if (r < 0) {
 		state_remove(name);
 		return r;

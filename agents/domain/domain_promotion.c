@@ -105,7 +105,7 @@ bool domain_is_mirror_open(struct domain *domain, const struct domain_mirrors *m
 	struct mirror mirror = mirror_at(&promotion, number);
 	int r = mirror_look(&mirror, true, deadline);
 
-	return r < 0 || (r == 1 && mirror_is_open(&mirror));
+	return r < 0 || (r == 1 && mirror.drbd.role != DRBD_SECONDARY && mirror_is_open(&mirror));
 }
 
 /* Reads /proc/drbd alone, so that a DRBD that is locked costs no time. */
@@ -422,10 +422,10 @@ static int check_together(struct domain_promotion *promotion, const struct deadl
 }
 
 /* The paths of the disks in the guest's file, and that of its firmware store. */
-static int read_disks(const struct domain_promotion *promotion, const char *file,
-	const struct deadline *deadline, struct answer *ret)
+static int read_disks(const struct domain_promotion *promotion, const struct deadline *deadline,
+	struct answer *ret)
 {
-	const char *const fields[] = { file, "disks", "", "", NULL };
+	const char *const fields[] = { promotion->mirrors->file, "disks", "", "", NULL };
 	const char *store = promotion->mirrors->store;
 	struct domain *domain = promotion->domain;
 	size_t used;
@@ -443,12 +443,28 @@ static int read_disks(const struct domain_promotion *promotion, const char *file
 	return 0;
 }
 
-int domain_promotion_check(
-	struct domain_promotion *promotion, const char *file, const struct deadline *deadline)
+bool domain_is_surplus(struct domain *domain, const struct domain_mirrors *mirrors, int number,
+	const struct deadline *deadline)
 {
+	struct domain copy = *domain; /* whose reason is left alone */
+	struct domain_promotion promotion = { .domain = &copy, .mirrors = mirrors };
+	struct deadline slice = deadline_part(deadline, 4);
+	struct mirror mirror = mirror_at(&promotion, number);
+	struct answer disks;
+	struct cover cover = { .paths = disks.text };
+	char gone[512];
+
+	return mirrors->file && mirror_look(&mirror, true, &slice) == 1 &&
+	       read_disks(&promotion, &slice, &disks) == 0 &&
+	       count_below(&cover, &mirror, gone) == 0 && !*gone;
+}
+
+int domain_promotion_check(struct domain_promotion *promotion, const struct deadline *deadline)
+{
+	const char *file = promotion->mirrors->file;
 	int count = promotion->mirrors->count;
 	struct answer disks;
-	int r = count && file ? read_disks(promotion, file, deadline, &disks) : 0;
+	int r = count && file ? read_disks(promotion, deadline, &disks) : 0;
 
 	if (r == 0)
 		r = check_each(promotion, file ? disks.text : NULL, deadline);

@@ -27,12 +27,18 @@ struct domain_promotion {
 };
 
 /*
- * Checks that all can be promoted. Each disk of the VM's `file` (NULL: not checked) that is DRBD's
+ * Checks that all can be promoted. Each disk in the VM's definition that is DRBD's
  * must have one of them. -ENODEV if one is below no disk, and either is in use or a disk has none;
  * -ENOTSUP if its clone is promotable. After another error the next try may succeed.
  */
-int domain_promotion_check(
-	struct domain_promotion *promotion, const char *file, const struct deadline *deadline);
+int domain_promotion_check(struct domain_promotion *promotion, const struct deadline *deadline);
+
+/*
+ * True if the VM's definition proves that the resource with this number holds none of its disks.
+ * False without a definition, or if the definition or DRBD cannot be read.
+ */
+bool domain_is_surplus(struct domain *domain, const struct domain_mirrors *mirrors, int number,
+	const struct deadline *deadline);
 
 /* After the check: promotes all, or none. */
 int domain_promotion_run(struct domain_promotion *promotion, const struct deadline *deadline);
@@ -44,7 +50,7 @@ int domain_demote_all(struct domain *domain, const struct domain_mirrors *mirror
 /* True if Pacemaker sets the role of this DRBD resource, through a promotable clone. */
 bool domain_is_promoted_by_clone(const char *resource);
 
-/* True if something holds the resource with this number open, or if DRBD does not answer. */
+/* True if something holds the primary with this number open, or if DRBD does not answer. */
 bool domain_is_mirror_open(struct domain *domain, const struct domain_mirrors *mirrors, int number,
 	const struct deadline *deadline);
 

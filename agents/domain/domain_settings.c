@@ -655,6 +655,7 @@ void domain_settings_check(struct param_fault *fault)
 	const struct domain_claim *claim = &guest.claim;
 
 	apply_xen_parameters();
+	guest.mirrors.file = claim->config;
 	guest.mirrors.store = guest.firmware_store;
 	if (!domain_is_claimed(claim))
 		blame_parameter(fault, "config", NULL, "is missing, and so are name and uuid");

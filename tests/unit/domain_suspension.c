@@ -10,6 +10,7 @@
 #define process_signal      fake_signal
 
 #include "agents/domain/domain_suspension.c"
+#include "agents/domain/domain_mirrors.c"
 #include "agents/domain/domain_promotion.c"
 #include "base/state.h"
 #include "private.h"
@@ -22,6 +23,7 @@ static const struct row {
 	const char *what;
 	bool is_flowing, has_data, is_mounted, in_xen, cannot_halt;
 	const char *other_note; /* of another VM */
+	const char *disks;      /* in the VM's definition; NULL: it has none */
 	const char *events;
 } rows[] = {
 	{ "QEMU is killed before the I/O ends", .events = "signal-9 abandon-r1 " },
@@ -34,6 +36,8 @@ static const struct row {
 	{ "I/O that waits for a fencing is left alone", .has_data = true, .events = "" },
 	{ "the I/O of a file system is left alone", .is_mounted = true, .events = "" },
 	{ "the I/O of another VM is left alone", .other_note = "r1", .events = "" },
+	{ "a resource that holds none of the VM's disks is left alone", .disks = "/dev/null",
+		.events = "" },
 	{ "a VM on other disks changes nothing", .other_note = "r2",
 		.events = "signal-9 abandon-r1 " },
 };
@@ -122,8 +126,11 @@ int main(void)
 		struct data_watch watch = { .domain.name = "vm", .deadline = deadline_start(0) };
 
 		*events = '\0';
+		watch.domain.disks = row->disks;
 		write_note("domain-other", "other", row->other_note);
-		domain_mirrors_recall(&watch.mirrors, &(struct domain_mirrors){ 0 }, "domain-vm");
+		domain_mirrors_recall(&watch.mirrors,
+			&(struct domain_mirrors){ .file = row->disks ? "vm.xml" : NULL },
+			"domain-vm");
 		watch_data(&watch);
 		same_text(events, row->events, row->what);
 	}

@@ -261,6 +261,29 @@ is_refused() {
 	replica_is 1 ro:Primary
 }
 
+@test "a stop without a note does not leave the VM's own disk primary, if it is open or DRBD does not answer" {
+	start 1
+	rm /run/relevo/domain-web-01 "$STAND_INS/web-01"
+	write_script /run/tools/drbdsetup <<<'exit 20'
+	run -1 call domain web-01 stop OCF_RESKEY_{config="$STAND_INS/web-01.xml",mirrors=web-01,hypervisor=test:///default} \
+		OCF_RESKEY_CRM_meta_timeout=3000
+	rm /run/tools/drbdsetup
+	open_disk 1
+	stop 1 web-01 # the stand-in for DRBD does not mind an open device
+	replica_is 1 ro:Secondary
+}
+
+@test "a stop does not end the suspended I/O of a resource that holds none of the VM's disks" {
+	write_script /run/tools/drbdsetup <<-END
+		echo "drbdsetup \$1" >>$CALLS
+		exec /usr/sbin/drbdsetup "\$@"
+	END
+	start 2 OCF_RESKEY_mirrors='web-02 web-01'
+	set_replica 1 "cs:WFConnection ro:Primary/Unknown ds:Inconsistent/DUnknown" s
+	stop 2 'web-02 web-01'
+	[ "$(count_calls 'drbdsetup resume-io')" = 0 ]
+}
+
 @test "a VM that a probe has found gets a note of its disks" {
 	start 1
 	rm /run/relevo/domain-web-01
