@@ -498,6 +498,11 @@ int domain_migrate_on_mirrors(struct domain *domain, const struct domain_migrati
 
 	if (mirrors->count == 0)
 		return domain_migrate(domain, migration, target, name, deadline, ret);
+	for (int i = 0; i < mirrors->count; i++) {
+		r = domain_mirrors_check_owner(domain, mirrors, i, deadline);
+		if (r < 0)
+			return r;
+	}
 	name_guard(guard, domain->guard);
 	fill_window(&work.window, mirrors, instance, target);
 	r = window_run(&work, deadline);

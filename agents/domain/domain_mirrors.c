@@ -190,6 +190,17 @@ static bool is_left_to_other(struct domain *domain, const struct domain_mirrors 
 	return is_left;
 }
 
+int domain_mirrors_check_owner(struct domain *domain, const struct domain_mirrors *mirrors,
+	int number, const struct deadline *deadline)
+{
+	if (!is_noted_by_other(domain, mirrors, number) ||
+		!domain_is_surplus(domain, mirrors, number, deadline))
+		return 0;
+	return domain_fail(domain, -ENODEV,
+		"DRBD resource '%s' belongs to another guest (correct the parameter mirrors)",
+		mirrors->names[number]);
+}
+
 void domain_mirrors_recall(
 	struct domain_mirrors *ret, const struct domain_mirrors *mirrors, const char *name)
 {
@@ -269,6 +280,8 @@ int domain_mirrors_promote(struct domain *domain, const struct domain_mirrors *m
 	struct domain_promotion promotion = { .domain = domain, .mirrors = mirrors };
 	int r = domain_promotion_check(&promotion, deadline);
 
+	for (int i = 0; i < mirrors->count && r == 0; i++)
+		r = domain_mirrors_check_owner(domain, mirrors, i, deadline);
 	if (r < 0)
 		return r;
 	r = domain_mirrors_note(mirrors, name);
@@ -344,7 +357,7 @@ int domain_mirrors_reload(struct domain *domain, const struct domain_mirrors *mi
 	}
 	for (int i = all.count - 1; i >= 0; i--) {
 		bool wanted = find_name(mirrors, all.names[i]) >= 0;
-		bool had = find_name(&noted, all.names[i]) >= 0, pending;
+		bool had = find_name(&noted, all.names[i]) >= 0, pending = false;
 		int one;
 
 		if (wanted && had && !due)
@@ -353,7 +366,9 @@ int domain_mirrors_reload(struct domain *domain, const struct domain_mirrors *mi
 			remove_name(&all, i);
 			continue;
 		}
-		one = domain_change_role(domain, &all, i, wanted, deadline, &pending);
+		one = wanted ? domain_mirrors_check_owner(domain, &all, i, deadline) : 0;
+		if (one == 0)
+			one = domain_change_role(domain, &all, i, wanted, deadline, &pending);
 		r = one < 0 ? one : r;
 		if (one == 0 ? !wanted : !had && !pending)
 			remove_name(&all, i);

@@ -43,6 +43,13 @@ int domain_mirrors_reload(struct domain *domain, const struct domain_mirrors *mi
 /* True if the last reload has failed, or was killed. */
 bool domain_mirrors_are_due(const char *name);
 
+/*
+ * Refuses the mirror with this number (-ENODEV) if it holds none of the VM's disks, and another VM
+ * on this host has noted it.
+ */
+int domain_mirrors_check_owner(struct domain *domain, const struct domain_mirrors *mirrors,
+	int number, const struct deadline *deadline);
+
 /* Fills the mirrors of the state called `name`, or those of the parameters if it has none. */
 void domain_mirrors_recall(
 	struct domain_mirrors *ret, const struct domain_mirrors *mirrors, const char *name);

@@ -241,9 +241,6 @@ static int check_mirror(struct domain *domain, struct mirror *mirror, struct cov
 		return domain_fail(domain, -ENOTSUP,
 			"DRBD resource '%s' is in a promotable clone (make that a plain clone with role_by=consumer; or remove the resource from the parameter mirrors)",
 			name);
-	if (!below && mirror->drbd.role == DRBD_PRIMARY && mirror_is_open(mirror))
-		return domain_fail(domain, -ENODEV,
-			"DRBD resource '%s' holds none of the guest's disks, and is in use", name);
 	/* Both are primary during a migration: the guest may be on its way here, or from here. */
 	if (mirror->drbd.role == DRBD_PRIMARY && drbd_peer_is_primary(&mirror->drbd))
 		return domain_fail(domain, -EAGAIN,
@@ -265,6 +262,30 @@ static void await_connection(struct mirror *mirror, const struct deadline *deadl
 }
 
 /*
+ * Refuses a mirror that holds none of the guest's disks, if something else uses it. A peer that has
+ * just failed still appears as primary, so DRBD gets half of the time to notice that.
+ */
+static int check_surplus(
+	struct domain *domain, struct mirror *mirror, const struct deadline *deadline)
+{
+	const struct drbd *drbd = &mirror->drbd;
+	struct deadline half = deadline_part(deadline, 2);
+	bool is_used_here = drbd->role == DRBD_PRIMARY && mirror_is_open(mirror);
+
+	while (drbd_peer_is_primary(drbd) && deadline_left(&half) > INTERVAL) {
+		deadline_pause(&half, INTERVAL);
+		if (mirror_look(mirror, false, deadline) < 0)
+			return domain_fail(domain, -EIO, "DRBD resource '%s': %s", mirror->resource,
+				mirror->why);
+	}
+	if (!is_used_here && !drbd_peer_is_primary(drbd))
+		return 0;
+	return domain_fail(domain, is_used_here ? -ENODEV : -EAGAIN,
+		"DRBD resource '%s' holds none of the guest's disks, and is in use (correct the parameter mirrors)",
+		mirror->resource);
+}
+
+/*
  * Checks all. While a disk is added or removed (relevo change) the list has its mirror, and the
  * guest's file does not; but where a disk has no mirror of the list, that one is a mistake.
  */
@@ -279,6 +300,8 @@ static int check_each(
 		struct mirror mirror = mirror_at(promotion, i);
 		int r = check_mirror(promotion->domain, &mirror, &cover, deadline);
 
+		if (r == 0 && cover.surplus == mirror.resource)
+			r = check_surplus(promotion->domain, &mirror, deadline);
 		if (r < 0)
 			return r;
 		await_connection(&mirror, &soon);

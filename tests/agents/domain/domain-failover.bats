@@ -261,6 +261,25 @@ is_refused() {
 	replica_is 1 ro:Primary
 }
 
+@test "a VM that also names a disk that is primary on the peer promotes nothing" {
+	set_replica 1 "$FOLLOWING"
+	run -1 start 2 OCF_RESKEY_mirrors='web-02 web-01' OCF_RESKEY_CRM_meta_timeout=10000
+	[[ $output == *"'web-01' holds none of the guest's disks, and is in use"* ]]
+	replica_is 2 ro:Secondary
+}
+
+@test "no start, reload or migration takes a disk that another VM has noted" {
+	local wrong=(OCF_RESKEY_{config="$STAND_INS/web-02.xml",mirrors='web-02 web-01',hypervisor=test:///default})
+	start 1
+	run -5 start 2 "${wrong[@]}" # QEMU has not opened that disk yet
+	start 2
+	call domain web-02 reload-agent "${wrong[@]}"
+	grep -x mirrors=web-02 /run/relevo/domain-web-02
+	run -190 call domain web-02 monitor "${wrong[@]}" OCF_RESKEY_CRM_meta_interval=10000
+	run -1 call domain web-02 migrate_to "${wrong[@]}" OCF_RESKEY_CRM_meta_migrate_{source=kvm-02,target=kvm-01}
+	[[ $output == *"'web-01' belongs to another guest"* ]]
+}
+
 @test "a stop without a note does not leave the VM's own disk primary, if it is open or DRBD does not answer" {
 	start 1
 	rm /run/relevo/domain-web-01 "$STAND_INS/web-01"
