@@ -281,7 +281,8 @@ int domain_mirrors_promote(struct domain *domain, const struct domain_mirrors *m
 	int r = domain_promotion_check(&promotion, deadline);
 
 	for (int i = 0; i < mirrors->count && r == 0; i++)
-		r = domain_mirrors_check_owner(domain, mirrors, i, deadline);
+		if (promotion.is_surplus[i])
+			r = domain_mirrors_check_owner(domain, mirrors, i, deadline);
 	if (r < 0)
 		return r;
 	r = domain_mirrors_note(mirrors, name);

@@ -300,7 +300,8 @@ static int check_each(
 		struct mirror mirror = mirror_at(promotion, i);
 		int r = check_mirror(promotion->domain, &mirror, &cover, deadline);
 
-		if (r == 0 && cover.surplus == mirror.resource)
+		promotion->is_surplus[i] = cover.surplus == mirror.resource;
+		if (r == 0 && promotion->is_surplus[i])
 			r = check_surplus(promotion->domain, &mirror, deadline);
 		if (r < 0)
 			return r;

@@ -23,6 +23,7 @@ struct domain_promotion {
 	struct replica_minors {
 		int count, devices, minors[DRBD_VOLUMES];
 	} checked[WINDOW_MIRRORS];
+	bool is_surplus[WINDOW_MIRRORS]; /* from the check: it holds none of the VM's disks */
 	char guard[300];
 };
 

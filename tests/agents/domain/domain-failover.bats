@@ -22,6 +22,7 @@ setup() {
 teardown() {
 	rm -f /run/tools/{drbdadm,drbdsetup,modprobe}
 	! mountpoint -q "$HELPERS/exclusion" || umount -l "$HELPERS/exclusion"
+	! mountpoint -q /sys/dev/block || umount -l /sys/dev/block
 	[ -z "${holder-}" ] || close_disk
 	kill_and_wait -KILL -x mirror || [ $? = 1 ] # the monitors may have left no process
 }
@@ -55,6 +56,13 @@ open_disk() { # NUMBER: a process holds it open until close_disk
 close_disk() {
 	kill_and_wait -KILL --pid "$holder"
 	holder=
+}
+
+record_drbdsetup() {
+	write_script /run/tools/drbdsetup <<-END
+		echo "drbdsetup \$*" >>$CALLS
+		exec /usr/sbin/drbdsetup "\$@"
+	END
 }
 
 end_failover() {
@@ -268,6 +276,17 @@ is_refused() {
 	replica_is 2 ro:Secondary
 }
 
+@test "a failover while a disk is added waits until DRBD has lost the primary peer of that disk" {
+	set_replica 1 "$FOLLOWING"
+	record_drbdsetup
+	start 2 OCF_RESKEY_mirrors='web-02 web-01' &
+	until_true 10 grep -q '^drbdsetup .*web-01' "$CALLS"
+	run -124 timeout 2 tail --pid=$! -f /dev/null # a refusal would have ended the agent
+	set_replica 1 "$LOST"
+	wait $!
+	replica_is 2 ro:Primary
+}
+
 @test "no start, reload or migration takes a disk that another VM has noted" {
 	local wrong=(OCF_RESKEY_{config="$STAND_INS/web-02.xml",mirrors='web-02 web-01',hypervisor=test:///default})
 	start 1
@@ -293,13 +312,20 @@ is_refused() {
 }
 
 @test "a stop does not end the suspended I/O of a resource that holds none of the VM's disks" {
-	write_script /run/tools/drbdsetup <<-END
-		echo "drbdsetup \$1" >>$CALLS
-		exec /usr/sbin/drbdsetup "\$@"
-	END
+	record_drbdsetup
 	start 2 OCF_RESKEY_mirrors='web-02 web-01'
 	set_replica 1 "cs:WFConnection ro:Primary/Unknown ds:Inconsistent/DUnknown" s
 	stop 2 'web-02 web-01'
+	[ "$(count_calls 'drbdsetup resume-io')" = 0 ]
+}
+
+@test "a stop does not end the suspended I/O of a disk on which another device is built" {
+	record_drbdsetup
+	start 1
+	mount -t tmpfs tmpfs /sys/dev/block
+	mkdir -p /sys/dev/block/147:1/holders/dm-0
+	set_replica 1 "cs:WFConnection ro:Primary/Unknown ds:Inconsistent/DUnknown" s
+	stop 1 web-01
 	[ "$(count_calls 'drbdsetup resume-io')" = 0 ]
 }
 
