@@ -393,7 +393,7 @@ static void test_grow(void)
 			   "lvchange --quiet --addtag relevo.g5.vda.by-1073741824"
 			   ".to-2147483648 /dev/vg/r5\n" PROOF
 			   "lvextend --quiet --size 2151677952b /dev/vg/r5\n"
-			   "sync /dev/vg/r5\n" PROOF
+			   "sync --data /dev/vg/r5\n" PROOF
 			   "relevo_drbd_zero_unused /dev/vg/r5 5 1077936128\n"
 			   "# on a\ndrbdadm resize r5/0\n"),
 		"both volumes grow and are zeroed, then the mirror grows where the guest runs");

@@ -431,7 +431,7 @@ static void plan_new_volumes(struct plan *plan, const struct guest *guest,
 	shell_add(&create, "lvcreate --quiet --yes --addtag %s --size %s --name %s.md %s", tag,
 		lvm_size(metadata_size(mirror)), name, group);
 	/* LVM does not flush the disk to which it has written its metadata. */
-	shell_add(&create, "sync /dev/%s/%s.md", group, name);
+	shell_add(&create, "sync --data /dev/%s/%s.md", group, name);
 	plan_add_commands(plan, hosts, create)->undo = drbd_remove_unfinished(guest, mirror);
 	if (!mirror->adopted)
 		plan_add_step(plan, hosts, "blkdiscard --zeroout /dev/%s/%s", group, name)->title =

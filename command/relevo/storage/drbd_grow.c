@@ -118,7 +118,7 @@ static struct commands extend_volume(const struct host_volume *volume, long long
 	struct commands commands = proof_check_volume(volume);
 
 	shell_add(&commands, "lvextend --quiet --size %lldb %s", size, volume->path);
-	shell_add(&commands, "sync %s", volume->path);
+	shell_add(&commands, "sync --data %s", volume->path);
 	return commands;
 }
 

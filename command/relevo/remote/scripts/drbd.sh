@@ -69,7 +69,7 @@ relevo_drbd_zero_unused() (
 		fallocate --zero-range --offset $offset --length $length "$1"
 		offset=$((offset + length))
 	done
-	sync "$1"
+	sync --data "$1"
 )
 
 # RESOURCE FILE FIRST_LINE LAST_LINE: removes a resource from a file that has others too.

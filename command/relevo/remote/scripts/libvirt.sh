@@ -172,7 +172,8 @@ set -- receive
 	if [ ! -x "$hook" ] || [ "$(cat "$hook")" != "$text" ]; then
 		rm -f $reloaded
 		mkdir -p "${hook%/*}"
-		printf '%s\n' "$text" | install -m 755 /dev/stdin /etc/libvirt/hooks/relevo.new
+		printf '%s\n' "$text" >/etc/libvirt/hooks/relevo.new
+		chmod 755 /etc/libvirt/hooks/relevo.new
 		sync /etc/libvirt/hooks/relevo.new
 		mv /etc/libvirt/hooks/relevo.new "$hook"
 	fi

@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-2.0-or-later
-# LVM volumes and other backing disks.
+# LVM volumes and other backing disks. A device is flushed with sync --data, because the sync of uutils
+# ignores its operands without an option. It then flushes the file systems, but not the cache of a disk.
 
 # PATH LVCREATE_ARGUMENT...
 relevo_ensure_volume() (
@@ -59,7 +60,7 @@ relevo_remove_tags() (
 
 # LVM does not flush the disks to which it has written its metadata. A missing disk has no path.
 relevo_flush_lvm() (
-	pvs --noheadings -o pv_name | grep / | xargs sync
+	pvs --noheadings -o pv_name | grep / | xargs -r sync --data
 )
 
 # PATH BYTES MINOR SECTORS: shrinks a volume, but only while its DRBD device still has SECTORS.
@@ -182,7 +183,7 @@ relevo_with_volume() (
 	trap 'lvchange --quiet --activate n "$1"' EXIT
 	lvchange --quiet --activate y "$1"
 	eval "$2"
-	sync "$1"
+	sync --data "$1"
 )
 
 # URI DOMAIN DISK PATH FROM TO: zeroes what lvextend has added, as long as the VM sees none of it.
@@ -196,5 +197,5 @@ relevo_zero_extension() (
 		fallocate --zero-range --offset "$at" --length "$length" "$4"
 		at=$((at + length))
 	done
-	sync "$4"
+	sync --data "$4"
 )

@@ -137,7 +137,7 @@ relevo_note_writes() (
 # DEVICE...: Xen pauses only a guest's CPUs. Its emulated disks have writes in dom0's page cache.
 relevo_flush_devices() (
 	for device; do
-		relevo_quietly timeout 20 sync "$device"
+		relevo_quietly timeout 20 sync --data "$device"
 	done
 )
 

@@ -64,7 +64,7 @@ relevo_xen_grow_disk() (
 	[ -n "$path" ] || relevo_fail "$2 does not run here with a disk $3 (run the command again)"
 	[ -b "$path" ] || truncate --no-create --size ">$4" "$path"
 	[ "$(relevo_xen_size "$path")" -ge "$4" ] || relevo_fail "$path has not grown"
-	sync "$path"
+	sync --data "$path"
 )
 
 # URI DOMAIN TARGET DEVICE

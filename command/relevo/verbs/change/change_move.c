@@ -125,7 +125,7 @@ static void plan_new_volume(
 	shell_add(&step->run,
 		"relevo_ensure_tagged_volume %s %s --wipesignatures n --size %lldb --name %s %s",
 		move->path, move->tag, move->old->size, strrchr(move->path, '/') + 1, group);
-	shell_add(&step->run, "sync %s", move->path);
+	shell_add(&step->run, "sync --data %s", move->path);
 	shell_add(&step->undo, "relevo_remove_volume %s %s", move->path, move->tag);
 	shell_add(&step->undo, "lvchange --quiet --deltag %s %s", tag, move->old->path);
 }
@@ -166,7 +166,7 @@ static void plan_replica(struct change *change, const struct change_request *req
 	step->shows_output = true;
 	step = plan_add_step(plan, host, "relevo_remove_tags %s", moves[0].tag);
 	shell_append(&step->run, proof_remove_volumes(replica->host, &old_volumes));
-	shell_add(&step->run, "sync %s", disk);
+	shell_add(&step->run, "sync --data %s", disk);
 }
 
 /*

@@ -1,0 +1,50 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: GPL-2.0-or-later
+# in: node
+# device-flush: the steps that write to a device flush it, also with the sync of uutils, as on Ubuntu 26.04.
+# A file plays the device.
+load ../support/node.bash
+
+stand_in() { # NAME BODY
+	printf '#!/bin/sh\n%s\n' "$2" >"bin/$1"
+	chmod +x "bin/$1"
+}
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	mkdir bin
+	# Without --data, uutils calls sync(2) or syncfs(2), and neither flushes a device that is not mounted.
+	stand_in sync "[ \"\$1\" != --data ] || exec $(command -v sync) \"\$@\""
+	PATH=$PWD/bin:$PATH
+	truncate -s 4M disk
+	cat "$TESTS"/../command/relevo/remote/scripts/{step,lvm,drbd,vm_snapshot,xen}.sh >library
+}
+
+teardown() {
+	! mountpoint -q /sys/block || umount /sys/block
+}
+
+flushes_disk() { # COMMANDS
+	strace -f -y -o trace -e trace=fsync,fdatasync sh -ec ". ./library; $1"
+	grep 'sync(.*/disk>' trace
+}
+
+@test "LVM's metadata is flushed, and a host without physical volumes is no error" {
+	stand_in pvs "echo '  $PWD/disk'"
+	flushes_disk relevo_flush_lvm
+	stand_in pvs :
+	sh -ec '. ./library; relevo_flush_lvm'
+}
+
+@test "a volume is flushed after it was filled, zeroed or grown, and before its snapshot" {
+	stand_in lvchange :
+	stand_in blockdev 'echo 4096'
+	mount -t tmpfs tmpfs /sys/block
+	mkdir /sys/block/drbd0
+	echo 8 >/sys/block/drbd0/size
+	flushes_disk 'relevo_with_volume disk :'
+	flushes_disk 'relevo_zero_extension uri web vda disk 4096 4096'
+	flushes_disk 'relevo_drbd_zero_unused disk 0 4096'
+	flushes_disk 'relevo_flush_devices disk'
+	flushes_disk 'relevo_xen_disks() { echo xvda disk; }; relevo_xen_grow_disk uri web xvda 4096'
+}
