@@ -664,6 +664,21 @@ bool cib_is_opt_in(const xmlNode *cib)
 	return is_no(cib_property(cib, "symmetric-cluster"));
 }
 
+const char *cib_fencing_option(const xmlNode *cib, enum cib_fencing_option option)
+{
+	static const struct {
+		const char *new, *old;
+	} names[] = {
+		[CIB_FENCING_ENABLED] = { "fencing-enabled", "stonith-enabled" },
+		[CIB_FENCING_ACTION] = { "fencing-action", "stonith-action" },
+		[CIB_FENCING_TIMEOUT] = { "fencing-timeout", "stonith-timeout" },
+		[CIB_FENCING_WATCHDOG_TIMEOUT] = { "fencing-watchdog-timeout",
+			"stonith-watchdog-timeout" },
+	};
+
+	return *cib_property(cib, names[option].new) ? names[option].new : names[option].old;
+}
+
 bool cib_fences_nodes(const xmlNode *cib)
 {
 	const xmlNode *config = xml_child(xml_child(cib, "configuration"), "crm_config");

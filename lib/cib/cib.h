@@ -232,6 +232,17 @@ bool cib_has_feature_set(const xmlNode *cib, int major, int minor, int patch);
 /* True from pacemaker 3.0.2 on, which calls stonith-enabled fencing-enabled. */
 bool cib_knows_new_names(const xmlNode *cib);
 
+/* The cluster options that Pacemaker 3.0.2 has renamed from stonith-NAME to fencing-NAME. */
+enum cib_fencing_option {
+	CIB_FENCING_ENABLED,
+	CIB_FENCING_ACTION,
+	CIB_FENCING_TIMEOUT,
+	CIB_FENCING_WATCHDOG_TIMEOUT,
+};
+
+/* The new name if that is set, because it overrides the old one. Otherwise the old name. */
+const char *cib_fencing_option(const xmlNode *cib, enum cib_fencing_option option);
+
 /*
  * True if the cluster may fence a lost node: fencing-enabled, or else stonith-enabled, is not a
  * clear no. Before pacemaker 3.0.2 only stonith-enabled counts; then both must say no.

@@ -85,11 +85,10 @@ static bool may_use(const struct walk *walk, const xmlNode *device, const xmlNod
 
 static struct walk begin_walk(const struct fence_scenario *question)
 {
-	const char *action = cib_property(question->cib, "fencing-action");
+	const char *action =
+		cib_property(question->cib, cib_fencing_option(question->cib, CIB_FENCING_ACTION));
 	struct walk walk = { .question = question };
 
-	if (!*action)
-		action = cib_property(question->cib, "stonith-action");
 	walk.action = strstr(action, "off") ? "off" : "reboot";
 	cib_each_node (node, question->cib)
 		if (strcasecmp(xml_get(node, "uname"), question->node) == 0)
@@ -241,7 +240,8 @@ static void print_obstacle(const struct walk *walk, const char *id, FILE *to)
 	case FENCE_OBSTACLE_NO_DEVICE:
 		fprintf(to, "there is no fence device for node '%s'", node);
 		if (cib_is_true(cib_property(cib, "have-watchdog")) && !fence_watchdog_wait(cib))
-			fprintf(to, ", and %s is not set", fence_watchdog_option(cib));
+			fprintf(to, ", and %s is not set",
+				cib_fencing_option(cib, CIB_FENCING_WATCHDOG_TIMEOUT));
 		break;
 	case FENCE_OBSTACLE_AGENT_FAILS:
 		fprintf(to, "fence device '%s' (%s) cannot switch off node '%s'", id, type, node);

@@ -138,20 +138,9 @@ bool fence_level_has_device(const xmlNode *level, const char *id)
 	return false;
 }
 
-const char *fence_timeout_option(const xmlNode *cib)
-{
-	return *cib_property(cib, "fencing-timeout") ? "fencing-timeout" : "stonith-timeout";
-}
-
-const char *fence_watchdog_option(const xmlNode *cib)
-{
-	return *cib_property(cib, "fencing-watchdog-timeout") ? "fencing-watchdog-timeout"
-							      : "stonith-watchdog-timeout";
-}
-
 long fence_watchdog_wait(const xmlNode *cib)
 {
-	const char *text = cib_property(cib, fence_watchdog_option(cib));
+	const char *text = cib_property(cib, cib_fencing_option(cib, CIB_FENCING_WATCHDOG_TIMEOUT));
 	long ms = 0;
 
 	/*

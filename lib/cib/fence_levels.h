@@ -33,12 +33,8 @@ char *fence_level_devices(const xmlNode *level);
 
 bool fence_level_has_device(const xmlNode *level, const char *id);
 
-/* The name of the cluster option that limits a fencing, and Pacemaker's default for it. */
-const char *fence_timeout_option(const xmlNode *cib);
+/* Pacemaker's default for the cluster option that limits a fencing. */
 #define FENCE_TIMEOUT_MS 60000
-
-/* The name of the cluster option with the watchdog wait: the one that is set, or the older one. */
-const char *fence_watchdog_option(const xmlNode *cib);
 
 /*
  * Seconds after which Pacemaker assumes that a lost node has reset itself. 0: watchdog fencing is

@@ -133,7 +133,7 @@ static struct fence_step call_agent(const struct fence_scenario *question, const
 
 long fence_step_default_timeout(const xmlNode *cib)
 {
-	long ms = read_ms(cib_property(cib, fence_timeout_option(cib)), 0);
+	long ms = read_ms(cib_property(cib, cib_fencing_option(cib, CIB_FENCING_TIMEOUT)), 0);
 
 	return ms > 0 ? ms : FENCE_TIMEOUT_MS;
 }

@@ -399,6 +399,17 @@ for finding in json.load(sys.stdin)["findings"]:
 	[ "$(grep -o 'fence-[^"]*-pcmk_delay_base' plan)" = fence-kvm-02-pcmk_delay_base ]
 }
 
+@test "fencing is enabled under the name of Pacemaker 3.0.2 too, if that is set" {
+	running "$NODE"
+	plan kvm-02 "$SOCKETS"
+	[ "$(grep -e '-enabled --update' plan)" = 'crm_attribute --name stonith-enabled --update true' ]
+	CIB_file=cib.xml crm_attribute --name fencing-enabled --update false
+	CIB_file=cib.xml crm_attribute --name stonith-enabled --update false
+	plan kvm-02 "$SOCKETS"
+	grep -e '-enabled --update' plan | CIB_file=cib.xml sh -e
+	[ "$(grep -o 'name="[a-z]*-enabled" value="true"' cib.xml | wc -l)" = 2 ]
+}
+
 @test "a single node that shares a ticket with another cluster still needs fencing" {
 	running "$NODE" ''
 	sed -i '/^node {$/{N;/kvm-02/{N;N;N;d}}' $CONF

@@ -3,10 +3,12 @@
 #include "remote/plan_cluster.h"
 
 #include <errno.h>
+#include <string.h>
 
 #include "base/deadline.h"
 #include "base/host_name.h"
 #include "base/log.h"
+#include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cluster/cluster_query.h"
@@ -14,6 +16,7 @@
 #include "cluster/cluster_tools.h"
 #include "cluster/resource_status.h"
 #include "remote/plan_run.h"
+#include "remote/shell.h"
 #include "remote/ssh.h"
 
 enum exit_code plan_refuse_saved_cib(void)
@@ -79,4 +82,17 @@ int plan_find_node(const struct cluster_state *cluster, const char *name)
 	}
 	cli_error(0, names, "the cluster has no node '%s'", name);
 	return -1;
+}
+
+/* Each Pacemaker knows the old name, but from 3.0.2 on the new name overrides it. */
+struct commands plan_set_fencing(const xmlDoc *cib, bool is_enabled)
+{
+	const char *old = "stonith-enabled", *value = is_enabled ? "true" : "false";
+	const char *name =
+		cib ? cib_fencing_option(xmlDocGetRootElement(cib), CIB_FENCING_ENABLED) : old;
+	struct commands commands = shell_command("crm_attribute --name %s --update %s", old, value);
+
+	if (strcmp(name, old) != 0)
+		shell_add(&commands, "crm_attribute --name %s --update %s", name, value);
+	return commands;
 }

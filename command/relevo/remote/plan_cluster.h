@@ -3,12 +3,16 @@
 #ifndef RELEVO_PLAN_CLUSTER_H
 #define RELEVO_PLAN_CLUSTER_H
 
+#include <libxml/tree.h>
+#include <stdbool.h>
+
 #include "base/deadline.h"
 #include "cli/message.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/resource_status.h"
+#include "remote/shell.h"
 
 /* Refuses a saved CIB, unless the plan is only printed. */
 enum exit_code plan_refuse_saved_cib(void);
@@ -29,5 +33,8 @@ enum exit_code plan_check_host_count(node_set nodes);
 
 /* The number of the node that the user has named, or -1 after an error message. */
 int plan_find_node(const struct cluster_state *cluster, const char *name);
+
+/* The commands that enable or disable fencing. `cib` is NULL for a cluster that is yet to start. */
+struct commands plan_set_fencing(const xmlDoc *cib, bool is_enabled);
 
 #endif

@@ -109,7 +109,7 @@ void watchdog_plan_resume(struct plan *plan, const struct watchdog_change *chang
 
 static void plan_fencing_timeout(struct plan *plan, const xmlNode *cib, long minimum_s)
 {
-	const char *name = fence_timeout_option(cib);
+	const char *name = cib_fencing_option(cib, CIB_FENCING_TIMEOUT);
 	long ms = FENCE_TIMEOUT_MS;
 
 	value_duration(cib_property(cib, name), 1000, &ms);

@@ -64,9 +64,8 @@ static void find_in_cluster(struct finder *finder)
 		set_advice(finder,
 			"Enable fencing once each node has a working fence device; relevo doctor checks the devices.",
 			"crm_attribute", "--name",
-			*cib_property(cluster->cib, "fencing-enabled") ? "fencing-enabled"
-								       : "stonith-enabled",
-			"--update", "true", NULL);
+			cib_fencing_option(cluster->cib, CIB_FENCING_ENABLED), "--update", "true",
+			NULL);
 		report_problem(finder, "",
 			"fencing is off: the services of a lost site may be started a second time");
 	}

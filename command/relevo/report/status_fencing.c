@@ -75,7 +75,8 @@ static void find_late_resets(struct finder *finder)
 	set_advice(finder, "This shows how to lengthen the wait.", "relevo", "doctor", NULL);
 	report_problem(finder, "",
 		"%s is %ld s, and an excluded node can need %ld s to reset itself: its services can run twice",
-		fence_watchdog_option(cluster->cib), wait_s, right.wait_s);
+		cib_fencing_option(cluster->cib, CIB_FENCING_WATCHDOG_TIMEOUT), wait_s,
+		right.wait_s);
 }
 
 static void print_tiebreak_notes(const struct cluster_query *query, FILE *to)

@@ -51,8 +51,7 @@ static const char *only_target(const struct doctor *doctor, const xmlNode *devic
 
 void check_fencing_off(struct doctor *doctor)
 {
-	const char *name = *cib_property(doctor->cib, "fencing-enabled") ? "fencing-enabled"
-									 : "stonith-enabled";
+	const char *name = cib_fencing_option(doctor->cib, CIB_FENCING_ENABLED);
 
 	if (cib_fences_nodes(doctor->cib) || cluster_has_single_node(doctor->cib))
 		return;
@@ -243,7 +242,7 @@ static void advise_fencing(
 	case FENCE_OBSTACLE_LATE_WATCHDOG:
 		doctor_advise(doctor,
 			"increase %s, and any pcmk_reboot_timeout or pcmk_off_timeout of the node's devices; give the latter in seconds",
-			fence_timeout_option(doctor->cib));
+			cib_fencing_option(doctor->cib, CIB_FENCING_TIMEOUT));
 		break;
 	case FENCE_OBSTACLE_SHARED_PLUG:
 		doctor_advise(doctor,
@@ -516,7 +515,7 @@ void check_sbd(struct doctor *doctor)
 
 void check_pill_time(struct doctor *doctor)
 {
-	const char *name = fence_timeout_option(doctor->cib);
+	const char *name = cib_fencing_option(doctor->cib, CIB_FENCING_TIMEOUT);
 	long pill = doctor->facts ? doctor->facts->pill : 0, ms = FENCE_TIMEOUT_MS;
 	const xmlNode *device = next_device(doctor, NULL);
 	const char *own; /* the device's own setting overrides the cluster property */

@@ -54,7 +54,7 @@ static void advise_join(struct doctor *doctor)
 
 void check_watchdog(struct doctor *doctor)
 {
-	const char *name = fence_watchdog_option(doctor->cib);
+	const char *name = cib_fencing_option(doctor->cib, CIB_FENCING_WATCHDOG_TIMEOUT);
 	struct cluster_timeouts right;
 	long wait_s =
 		find_timeouts(doctor, &right) ? watchdog_find_short_wait(doctor->cib, &right) : 0;
@@ -182,7 +182,7 @@ void check_watchdog_network(struct doctor *doctor)
 
 void check_watchdog_level(struct doctor *doctor)
 {
-	const char *name = fence_timeout_option(doctor->cib);
+	const char *name = cib_fencing_option(doctor->cib, CIB_FENCING_TIMEOUT);
 	struct cluster_timeouts right;
 	long ms = FENCE_TIMEOUT_MS;
 

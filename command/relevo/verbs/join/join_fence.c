@@ -36,6 +36,7 @@
 #include "cluster/constraints.h"
 #include "cluster/node_status.h"
 #include "remote/plan.h"
+#include "remote/plan_cluster.h"
 #include "remote/plan_run.h"
 #include "remote/ssh.h"
 #include "verbs/join/fence_params.h"
@@ -637,8 +638,7 @@ static void plan_warnings(struct join *join)
 void join_plan_early_fencing(struct join *join)
 {
 	if (join->cib && join->changes_votes && corosync_conf_count(join->old_conf) == 1)
-		plan_add_step(&join->plan, join->self,
-			"crm_attribute --name stonith-enabled --update true");
+		plan_add_commands(&join->plan, join->self, plan_set_fencing(join->cib, true));
 }
 
 /* With fencing enabled, Pacemaker starts nothing unless it has a fence device. */
@@ -647,8 +647,7 @@ static void plan_no_fencing(struct join *join)
 	const xmlNode *cib = join->cib ? xmlDocGetRootElement(join->cib) : NULL;
 
 	if (!cib || (cluster_has_single_node(cib) && !fence_device_next(cib, NULL)))
-		plan_add_step(&join->plan, join->self,
-			"crm_attribute --name stonith-enabled --update false");
+		plan_add_commands(&join->plan, join->self, plan_set_fencing(join->cib, false));
 }
 
 void join_plan_fencing(struct join *join)
@@ -689,7 +688,6 @@ void join_plan_fencing(struct join *join)
 	 * Fencing is essential, but is enabled last because without devices a lost node blocks
 	 * everything.
 	 */
-	plan_add_step(
-		&join->plan, join->self, "crm_attribute --name stonith-enabled --update true");
+	plan_add_commands(&join->plan, join->self, plan_set_fencing(join->cib, true));
 	plan_warnings(join);
 }

@@ -69,7 +69,8 @@ static xmlDoc *build_cib(const struct join *join, const char *devices)
 	if (join->cib && manages_watchdog(join)) {
 		watchdog_levels_remove(cib);
 		remove_watchdog_wait(
-			configuration, fence_watchdog_option(xmlDocGetRootElement(join->cib)));
+			configuration, cib_fencing_option(xmlDocGetRootElement(join->cib),
+					       CIB_FENCING_WATCHDOG_TIMEOUT));
 	}
 	return cib;
 }

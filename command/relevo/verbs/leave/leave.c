@@ -781,8 +781,7 @@ static void plan_removal(struct leave *leave)
 	const char *name = leave->name;
 
 	if (leaves_last_host_unfenced(leave))
-		add_step(leave, leave->self,
-			shell_command("crm_attribute --name stonith-enabled --update false"));
+		add_step(leave, leave->self, plan_set_fencing(leave->cib, false));
 	plan_constraints(leave);
 	add_step(leave, leave->remaining,
 		shell_command("relevo_remove_unused_password /etc/relevo/bmc-%s", name));
