@@ -441,6 +441,20 @@ for finding in json.load(sys.stdin)["findings"]:
 	plan --alone
 }
 
+@test "libvirtd is not started beside a modular daemon of libvirt that is active or enabled" {
+	local daemon state
+	for daemon in virtproxyd:active virtqemud:enabled; do
+		state=${daemon#*:} daemon=${daemon%:*}
+		stand_in "$daemon" :
+		stand_in systemctl "case \$(uname -n)\$* in kvm-02is-$state*$daemon.socket*) ;; *) exit 3 ;; esac"
+		refused "'kvm-02' uses libvirt's modular daemon $daemon" kvm-02 "$SOCKETS"
+	done
+	stand_in systemctl 'exit 3'
+	plan kvm-02 "$SOCKETS"
+	stand_in systemctl 'case $* in is-enabled*virtqemud* | is-active*libvirtd-tls.socket) ;; *) exit 3 ;; esac'
+	plan kvm-02 "$SOCKETS"
+}
+
 @test "a new VM host needs HAProxy if it will run the cluster's balancer" {
 	running "$NODE"
 	cibadmin --create --scope resources --xml-text '<primitive id="lb" class="ocf" provider="relevo" type="balancer"/>'

@@ -279,6 +279,8 @@ relevo_join_facts() (
 	} | wc -l
 	relevo_part xendomains
 	! relevo_xendomains_has_vms || echo yes
+	relevo_part modular
+	relevo_modular_daemon
 	relevo_part lacks
 	for entry; do
 		case $entry in
@@ -293,6 +295,19 @@ relevo_join_facts() (
 relevo_xendomains_has_vms() (
 	[ -n "$(timeout 9 xl list 2>/dev/null </dev/null | sed 1,2d)" ] &&
 		systemctl is-active --quiet xendomains 2>/dev/null && ! systemctl is-active --quiet libvirtd
+)
+
+# Prints a modular daemon of libvirt that is in use here, now or after a boot. Its unit conflicts with
+# libvirtd's, so a start of either stops the other. A host that is already set up gets no such start.
+relevo_modular_daemon() (
+	for daemon in virtqemud virtxend virtproxyd virtnetworkd virtstoraged virtsecretd virtnodedevd virtnwfilterd virtinterfaced; do
+		command -v $daemon >/dev/null || continue
+		if systemctl is-active --quiet $daemon.socket $daemon.service ||
+			systemctl is-enabled --quiet $daemon.socket $daemon.service; then
+			systemctl is-active --quiet libvirtd-tls.socket || echo $daemon
+			break
+		fi
+	done 2>/dev/null
 )
 
 # Succeeds on a Xen host whose libvirt has no driver for Xen.

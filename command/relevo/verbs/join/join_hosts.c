@@ -120,6 +120,18 @@ static enum exit_code check_xendomains(const struct join_host *host)
 		host->name);
 }
 
+static enum exit_code check_modular_libvirt(const struct join_host *host)
+{
+	char daemon[32];
+
+	copy_line(host, "modular", daemon, sizeof(daemon));
+	if (!*daemon || !host->runs_guests)
+		return EXIT_OK;
+	return cli_error(0, "switch it to libvirtd first: see docs/platforms.md",
+		"nothing was done: '%s' uses libvirt's modular daemon %s, which conflicts with libvirtd",
+		host->name, daemon);
+}
+
 static enum exit_code check_packages(const struct join *join, const struct join_host *host)
 {
 	char list[NAME_LIST_MAX] = "", word[128];
@@ -556,6 +568,8 @@ enum exit_code join_read_hosts(struct join *join, const struct deadline *deadlin
 	for (int i = 0; i < join->count && code == EXIT_OK; i++) {
 		join->host[i].runs_guests = can_run_guests(join, &join->host[i]);
 		code = check_xendomains(&join->host[i]);
+		if (code == EXIT_OK)
+			code = check_modular_libvirt(&join->host[i]);
 		if (code == EXIT_OK)
 			code = check_packages(join, &join->host[i]);
 	}
