@@ -182,6 +182,9 @@ restarted() { # TIMES, or more
 	relation pacemaker.service Wants relevo-mirrors.service
 	relation pacemaker.service After relevo-mirrors.service
 	relation relevo-mirrors.service Conflicts shutdown.target
+	for unit in shutdown disconnect down; do
+		relation relevo-mirrors.service After drbd-graceful-$unit.service
+	done
 	mkdir -p $made/units /run/relevo
 	cp $UNITS/relevo-mirrors.service $made/units
 	printf '[Unit]\nWants=relevo-mirrors.service\n[Service]\nExecStart=sleep 600\n' >$made/units/pacemaker.service
