@@ -60,7 +60,7 @@ file_disk() { # [MORE [DRIVER-OPTIONS]]
 		has "$(input ^relevo_drbd_write)" 'address 192.0.2.1:' 'fencing resource-and-stonith' fence-peer 'c-max-rate 3M'
 		lacks "$(input ^relevo_drbd_write)" quorum two-primaries 'size 1G' c-min-rate before-resync-target
 	done
-	has "$(input ^relevo_drbd_write)" 192.0.2.2:7782 'ping-int 7'
+	has "$(input ^relevo_drbd_write)" 192.0.2.2:7782 'ping-int 7' 'kvm-01 { node-id 0; address' 'kvm-02 { node-id 1; address'
 }
 
 # bats test_tags=night

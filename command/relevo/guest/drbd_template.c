@@ -241,10 +241,12 @@ const char *drbd_template_write(const struct guest *guest, const struct new_drbd
 		if (mirror->adopted)
 			fprintf(to, "disk %s; ",
 				format_value(i == 0 ? mirror->adopted : disk, false));
-		if (mirror->tiebreaker.node)
-			fprintf(to, "node-id %d; }\n", i);
-		else
-			fprintf(to, "%s }\n", format_address(mirror->address[i], mirror->port));
+		/* DRBD 9 would derive the ids from the addresses, and its metadata keeps them. */
+		if (mirror->tiebreaker.node || atoi(guest->facts[mirror->host[0]].module) >= 9)
+			fprintf(to, "node-id %d; ", i);
+		if (!mirror->tiebreaker.node)
+			fprintf(to, "%s ", format_address(mirror->address[i], mirror->port));
+		fputs("}\n", to);
 	}
 	if (mirror->tiebreaker.node)
 		write_connections(to, mirror, names);
