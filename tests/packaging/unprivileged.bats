@@ -47,7 +47,8 @@ run_on_empty_build() { # WRAPPER...
 @test "a host that runs relevo, or whose /tmp is noexec, runs no test, and the build goes on" {
 	run run_on_empty_build
 	[[ $status != 0 && $output != *"NOT RUN"* ]]
-	run -0 run_on_empty_build unshare -m sh -ec 'mount --rbind /tmp /tmp; mount -o remount,bind,noexec /tmp; exec "$@"' sh
+	# sh reads the script, which cannot be executed if the clone is below /tmp.
+	run -0 run_on_empty_build unshare -m sh -ec 'mount --rbind /tmp /tmp; mount -o remount,bind,noexec /tmp; exec sh "$@"' sh
 	[[ $output == *"NOT RUN"*confine* ]]
 	mkdir -m 700 /run/relevo
 	run run_on_empty_build
