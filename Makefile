@@ -27,6 +27,9 @@ say   := @$(if $(V),:,echo ' ')
 WARN := -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wformat=2 -Wwrite-strings
 PKGS := libmnl libvirt libxml-2.0 hwloc libquorum libvotequorum libcmap libcpg libqb libfreeipmi jansson nettle
 
+# Debian's package with the headers of one of those.
+package_of = $(patsubst libxml-2.0%,libxml2%,$(patsubst libnettle%,nettle%,lib$(1:lib%=%)-dev))
+
 # Who names the libraries by hand needs no pkg-config.
 by_hand := $(filter command environment,$(origin LDLIBS))
 
@@ -51,12 +54,14 @@ explorer := $(patsubst %.c,$(B)/obj/%.o,$(wildcard tests/explore/*.c))
 pages   := $(patsubst $(B)/agents/%,$(B)/man/ocf_relevo_%.7,$(agents))
 fence_pages := $(patsubst $(B)/fence/%,$(B)/man/%.8,$(fences)) \
 	$(patsubst $(B)/daemons/%,$(B)/man/%.8,$(daemons)) \
-	$(patsubst $(B)/command/%,$(B)/man/%.8,$(commands)) \
 	$(patsubst $(B)/handlers/%,$(B)/man/%.8,$(handlers))
 completions := $(patsubst $(B)/fence/%,$(B)/completions/%,$(fences)) \
-	$(patsubst $(B)/daemons/%,$(B)/completions/%,$(daemons)) \
-	$(patsubst $(B)/command/%,$(B)/completions/%,$(commands))
+	$(patsubst $(B)/daemons/%,$(B)/completions/%,$(daemons))
+command_pages := $(patsubst $(B)/command/%,$(B)/man/%.8,$(commands))
+command_completions := $(patsubst $(B)/command/%,$(B)/completions/%,$(commands))
 services := $(wildcard lib/systemd/*.service lib/systemd/*.socket lib/systemd/*.timer)
+# The units that run the command, with their sockets and timers.
+command_services := $(filter $(addprefix lib/systemd/relevo-,metrics% notify% verify%),$(services))
 scripts := $(patsubst lib/scripts/%.sh,$(B)/helpers/%,$(wildcard lib/scripts/*.sh))
 shared  := $(wildcard lib/prometheus/*)
 rules   := lib/udev/62-relevo.rules
@@ -65,19 +70,23 @@ hook    := lib/initramfs/relevo
 parts   := $(filter-out lib/helpers/helper_%,$(wildcard agents/*/*.c fence/fence_*/*.c fence/*/*/*.c \
 	command/*/*/*.c command/*/*/*/*.c lib/*/*.c lib/helpers/*/*.c))
 objects := $(patsubst %.c,$(B)/obj/%.o,$(parts))
+agent_objects := $(filter-out $(B)/obj/command/%,$(objects))
 # What a program has in it as it stands here, such as a page's style: "NAME.css.h" is it as a string of C.
 texts   := $(patsubst %,$(B)/texts/%.h,$(wildcard command/*/*/*.css command/*/*/*.js \
 	command/*/*/scripts/*.sh command/*/*/*.bash))
 sources  = $(shell find agents fence command lib tests -name '*.[ch]')
 
-.PHONY: all help programs units fuzzers fakes explore install stage deps-build deps-deb deps-demo deps-check deps-night deps-bench deps \
+.PHONY: all help agents programs units fuzzers fakes explore install install-agents stage deps-build deps-deb deps-demo deps-check deps-night deps-bench deps \
 	lab-guest lab-uml lab-bytecode demo check style check-all check-list check-release check-platforms check-fast check-unprivileged bench soak dist deb rpm format clean FORCE
 .DELETE_ON_ERROR:
 .SECONDARY:
 
 all: stage
 
-installed := $(agents) $(fences) $(daemons) $(commands) $(helpers) $(scripts) $(handlers) $(pages) $(fence_pages) $(completions)
+# All but the command. None of it needs a file of command/.
+standalone := $(agents) $(fences) $(daemons) $(helpers) $(scripts) $(handlers) $(pages) $(fence_pages) $(completions)
+installed := $(standalone) $(commands) $(command_pages) $(command_completions)
+agents: $(standalone)
 programs: $(installed)
 units: $(units)
 fuzzers: $(fuzzers)
@@ -86,14 +95,16 @@ explore: $(B)/explore
 
 # q, not r: of two objects of one name, in two folders, r would keep the second alone.
 $(B)/lib.a: $(objects)
+$(B)/agents.a: $(agent_objects)
+$(B)/lib.a $(B)/agents.a:
 	@rm -f $@
 	$(quiet)$(AR) qcs $@ $^
 
-$(agents): $(B)/agents/%: $(B)/obj/agents/%.o $(B)/lib.a
-$(fences): $(B)/fence/%: $(B)/obj/fence/%.o $(B)/lib.a
-$(helpers): $(B)/helpers/%: $(B)/obj/lib/helpers/helper_%.o $(B)/lib.a
-$(daemons): $(B)/daemons/%: $(B)/obj/fence/daemons/%.o $(B)/lib.a
-$(handlers): $(B)/handlers/%: $(B)/obj/fence/handlers/%.o $(B)/lib.a
+$(agents): $(B)/agents/%: $(B)/obj/agents/%.o $(B)/agents.a
+$(fences): $(B)/fence/%: $(B)/obj/fence/%.o $(B)/agents.a
+$(helpers): $(B)/helpers/%: $(B)/obj/lib/helpers/helper_%.o $(B)/agents.a
+$(daemons): $(B)/daemons/%: $(B)/obj/fence/daemons/%.o $(B)/agents.a
+$(handlers): $(B)/handlers/%: $(B)/obj/fence/handlers/%.o $(B)/agents.a
 $(commands): $(B)/command/%: $(B)/obj/command/%.o $(B)/lib.a
 $(units): $(B)/unit/%: $(B)/obj/tests/unit/%.o $(B)/lib.a
 $(units): LDLIBS += -ldl # dlsym(), before glibc 2.34
@@ -146,12 +157,13 @@ $(B)/obj/tests/unit/extra_vote.o: private override CFLAGS += -O2 -fno-sanitize=f
 endif
 
 # What the compiler says stays beside the object: the tests want nothing of it.
-$(B)/obj/%.o: %.c $(B)/flags | $(texts)
+$(B)/obj/%.o: %.c $(B)/flags
 	@mkdir -p $(@D)
 	$(say)CC $<
 	$(quiet)$(CC) $(CPPFLAGS) $(CFLAGS) $(nowhere) -c -o $@ $< 2>$(@:.o=.said) || { cat $(@:.o=.said) >&2; exit 1; }
 	@cat $(@:.o=.said) >&2
 
+$(filter-out $(agent_objects),$(objects)) $(commands:$(B)/%=$(B)/obj/%.o): | $(texts)
 $(texts): $(B)/texts/%.h: %
 	@mkdir -p $(@D)
 	$(quiet)sed 's/["\\?]/\\&/g; s/.*/"&\\n"/' $< >$@
@@ -160,7 +172,7 @@ $(texts): $(B)/texts/%.h: %
 notes = $(wildcard man/$(basename $(@F)).md)
 to_roff = awk -v version=$(VERSION) -f man/to-roff.awk $(notes)
 to_page = >$@ $(if $(notes),&& $(to_roff) $@ >$@.new && mv $@.new $@)
-$(pages) $(fence_pages): $(wildcard man/*)
+$(pages) $(fence_pages) $(command_pages): $(wildcard man/*)
 
 $(B)/man/ocf_relevo_%.7: $(B)/agents/%
 	@mkdir -p $(@D)
@@ -198,34 +210,50 @@ $(B)/completions/%: $(B)/command/%
 flags := $(CC) $(if $(CPPFLAGS),$(CPPFLAGS) )$(CFLAGS) $(LDFLAGS) 2>said
 $(B)/flags: FORCE
 	@missing=$$(command -v $(firstword $(CC)) >/dev/null || printf ' %s' $(firstword $(CC)); \
-		$(if $(by_hand),:,pkg-config --exists $(PKGS) 2>/dev/null) || for name in $(PKGS); do \
-			pkg-config --exists $$name 2>/dev/null || printf ' %s' $$name; done); \
+		$(if $(by_hand),:,pkg-config --exists $(PKGS) 2>/dev/null) || { $(foreach name,$(PKGS), \
+			pkg-config --exists $(name) 2>/dev/null || printf ' %s' '$(name) (package $(call package_of,$(name)))';) }); \
 		[ -z "$$missing" ] || { echo "make: cannot build without$$missing (make deps-build installs them)" >&2; exit 1; }
 	@mkdir -p $(@D)
 	@[ -f $@ ] && [ "$$(cat $@)" = '$(subst ','\'',$(flags))' ] || echo '$(subst ','\'',$(flags))' >$@
 FORCE:
 
-install: programs lib/systemd/relevo.conf $(services) $(shared) $(rules) $(hook)
+# Installs the FILES ($1) in a DIRECTORY ($2) with a MODE ($3), after sed has put in this installation's paths ($4).
+# They are not piped to install, because that of uutils cannot replace a file from standard input.
+install_edited = install -d '$(DESTDIR)$2' && for file in $1; do target='$(DESTDIR)$2/'"$${file\#\#*/}"; \
+	rm -f "$$target" && sed '$4' "$$file" >"$$target" && chmod $3 "$$target" || exit; done
+install_units = $(call install_edited,$1,$(PREFIX)/lib/systemd/system,644,s|/usr/sbin/|$(sbin)/|)
+to_libexec = s|/usr/libexec/relevo|$(libexec)|
+
+# A recipe for two targets, so that neither installs anything before all of its files are built.
+define install_agents
 	install -d '$(DESTDIR)$(ocf)' '$(DESTDIR)$(libexec)' '$(DESTDIR)$(drbd)' \
-		'$(DESTDIR)$(sbin)' '$(DESTDIR)$(man)/man7' '$(DESTDIR)$(man)/man8' '$(DESTDIR)$(bash)' \
-		'$(DESTDIR)$(share)'
+		'$(DESTDIR)$(sbin)' '$(DESTDIR)$(man)/man7' '$(DESTDIR)$(man)/man8' '$(DESTDIR)$(bash)'
 	install -m 755 $(agents) '$(DESTDIR)$(ocf)'
-	install -m 755 $(fences) $(daemons) $(commands) '$(DESTDIR)$(sbin)'
+	install -m 755 $(fences) $(daemons) '$(DESTDIR)$(sbin)'
 	install -m 755 $(helpers) $(scripts) '$(DESTDIR)$(libexec)'
 	install -m 755 $(handlers) '$(DESTDIR)$(drbd)'
 	install -m 644 $(pages) '$(DESTDIR)$(man)/man7'
 	install -m 644 $(fence_pages) '$(DESTDIR)$(man)/man8'
 	install -m 644 $(completions) '$(DESTDIR)$(bash)'
-	install -m 644 $(shared) '$(DESTDIR)$(share)'
 	for folder in $(units_d); do \
 		install -D -m 644 lib/systemd/relevo.conf "$(DESTDIR)$$folder/relevo.conf"; done
-	for unit in $(services); do \
-		sed 's|/usr/sbin/|$(sbin)/|' "$$unit" | install -m 644 /dev/stdin \
-			"$(DESTDIR)$(PREFIX)/lib/systemd/system/$${unit##*/}"; done
-	sed 's|/usr/libexec/relevo|$(libexec)|' $(rules) | install -D -m 644 /dev/stdin \
-		'$(DESTDIR)$(PREFIX)/lib/udev/rules.d/$(notdir $(rules))'
-	sed 's|/usr/lib/|$(PREFIX)/lib/|; s|/usr/libexec/relevo|$(libexec)|' $(hook) | install -D -m 755 /dev/stdin \
-		'$(DESTDIR)$(PREFIX)/share/initramfs-tools/hooks/$(notdir $(hook))'
+	$(call install_units,$(filter-out $(command_services),$(services)))
+	$(call install_edited,$(rules),$(PREFIX)/lib/udev/rules.d,644,$(to_libexec))
+	$(call install_edited,$(hook),$(PREFIX)/share/initramfs-tools/hooks,755,s|/usr/lib/|$(PREFIX)/lib/|; $(to_libexec))
+endef
+
+install install-agents: lib/systemd/relevo.conf $(services) $(rules) $(hook)
+install-agents: agents
+	$(install_agents)
+
+install: programs $(shared)
+	$(install_agents)
+	install -d '$(DESTDIR)$(share)'
+	install -m 755 $(commands) '$(DESTDIR)$(sbin)'
+	install -m 644 $(command_pages) '$(DESTDIR)$(man)/man8'
+	install -m 644 $(command_completions) '$(DESTDIR)$(bash)'
+	install -m 644 $(shared) '$(DESTDIR)$(share)'
+	$(call install_units,$(command_services))
 
 # What the lab's nodes see over their /usr.
 stage: $(B)/stage.stamp
@@ -242,6 +270,7 @@ define HELP
 make deps    installs what the build and the tests need (deps-build: the build alone)
 make         builds all programs, under build/
 make install PREFIX=/usr DESTDIR=
+make agents  all but the relevo command (make install-agents installs that)
 make demo    shows a failover on this machine
 make check   the tests (check-fast: a minute of them; check ONLY=vip: one suite)
 make check-all  all tests, for hours; resumes (MINUTES=60: a time limit; check-list: what has passed)

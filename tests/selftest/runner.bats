@@ -157,7 +157,7 @@ time.sleep(1)" 3>&- &
 	cd "$TESTS/.."
 	export PKG_CONFIG_LIBDIR=$BATS_TEST_TMPDIR
 	run -2 make B="$BATS_TEST_TMPDIR/build" all
-	[[ $output == *"cannot build without libmnl "*"(make deps-build installs "* ]] || fail "$output"
+	[[ $output == *"cannot build without libmnl (package libmnl-dev) "*" libxml2-dev) "*" libhwloc-dev) "*" nettle-dev) (make deps-build installs "* ]] || fail "$output"
 	[[ $output != *" CC "* && $output != *error:* ]] || fail "$output"
 	run -0 make B="$BATS_TEST_TMPDIR/build" clean
 	run -0 make B="$BATS_TEST_TMPDIR/build" help
