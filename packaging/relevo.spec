@@ -2,6 +2,8 @@
 # For Fedora, RHEL and SUSE. `make rpm` builds it; the version is put in by `make dist`.
 %{!?_unitdir:%global _unitdir %{_prefix}/lib/systemd/system}
 %global places sbin=%{_sbindir} libexec=%{_libexecdir}/relevo man=%{_mandir}
+# The first line of each package's script before a removal. $1 is 0 unless it is an upgrade.
+%global check_removal [ "$1" != 0 ] || [ ! -x %{_libexecdir}/relevo/check-removal ] || %{_libexecdir}/relevo/check-removal
 # rpmbuild --with check runs the tests. They need bats, which RHEL has only in EPEL.
 %bcond_with check
 
@@ -126,15 +128,20 @@ make %{?_smp_mflags} check-unprivileged %{places}
 %{_libexecdir}/relevo/watchdog-host upgrade || :
 
 %preun
+%{check_removal} relevo || exit 1
 %{?systemd_preun:%systemd_preun relevo-metrics.socket relevo-quorumd.service relevo-tiebreak.service relevo-notify.timer relevo-verify.timer}
 
 %postun
 %{?systemd_postun_with_restart:%systemd_postun_with_restart relevo-metrics.socket relevo-quorumd.service relevo-tiebreak.service}
 
+%preun libvirt
+%{check_removal} relevo-libvirt || exit 1
+
 %post ringd
 %{?systemd_post:%systemd_post ringd.service}
 
 %preun ringd
+%{check_removal} relevo-ringd || exit 1
 %{?systemd_preun:%systemd_preun ringd.service}
 
 %postun ringd

@@ -137,6 +137,12 @@ status_on() { # NODE [RESOURCE]
 	[ "$output" = "$(mac a)" ]
 }
 
+@test "the package with the agents that haresources names cannot be removed, but the others can" {
+	run -1 lab run b /usr/libexec/relevo/check-removal relevo
+	[[ $output == *"Heartbeat runs here and uses the agent 'balancer'"* ]] || fail "$output"
+	lab run b /usr/libexec/relevo/check-removal relevo-libvirt
+}
+
 @test "heartbeat has no right to reboot the machine" {
 	for node in a b; do
 		lab run "$node" sh -c 'for pid in $(pgrep -x heartbeat); do

@@ -127,6 +127,21 @@ note_services() {
 	diff <(echo "$before") <(files)
 }
 
+# The suite removal tests the check itself.
+@test "the check before a removal stops that of each package, but no upgrade" {
+	local name
+	dpkg -i $(packages "$MADE/one")
+	for name in "${PACKAGES[@]}"; do
+		ln -sf /bin/false /usr/libexec/relevo/check-removal
+		run -1 dpkg --force-depends --purge "$name"
+		dpkg -i $(packages "$MADE/one")
+	done
+	ln -sf /bin/false /usr/libexec/relevo/check-removal
+	run -1 dpkg --purge "${PACKAGES[@]}"
+	[ "$(dpkg-query -W -f='${db:Status-Status} ' "${PACKAGES[@]}")" = "installed installed installed " ]
+	dpkg -i $(packages "$MADE/one")
+}
+
 # 9f0e046 is release 0.8.0 as it was in use.
 @test "agents and state of the package before understand each other, both ways" {
 	make_older_packages 9f0e046 "$MADE/one" "$MADE/old"
@@ -190,9 +205,10 @@ write_old_compiler() { # FILE
 @test "the packages for rpm hold the same files, by Debian's own rpm, also where SLES 15 has the helpers" {
 	rpmspec --parse "$HERE/packaging/relevo.spec" >"$BATS_TEST_TMPDIR/parsed"
 	run -1 grep -n '%{' "$BATS_TEST_TMPDIR/parsed"
-	rpmspec --parse --define 'systemd_preun() stops %*' "$HERE/packaging/relevo.spec" | grep -A1 '^%preun' |
-		diff - <(printf '%s\n' %preun 'stops relevo-metrics.socket relevo-quorumd.service relevo-tiebreak.service relevo-notify.timer relevo-verify.timer' \
-			-- '%preun ringd' 'stops ringd.service')
+	rpmspec --parse --define 'systemd_preun() stops %*' "$HERE/packaging/relevo.spec" |
+		sed -En 's/.*check-removal [a-z-]+ \|\| exit 1$/checks/; /^(%preun|checks|stops)/p' |
+		diff - <(printf '%s\n' %preun checks 'stops relevo-metrics.socket relevo-quorumd.service relevo-tiebreak.service relevo-notify.timer relevo-verify.timer' \
+			'%preun libvirt' checks '%preun ringd' checks 'stops ringd.service')
 	diff <(sed -n 's/^PKGS := //p' "$HERE/Makefile" | tr ' ' '\n' | sort) \
 		<(rpmspec -q --buildrequires "$HERE/packaging/relevo.spec" | sed -n 's/^pkgconfig(\(.*\))$/\1/p' | sort)
 	write_old_compiler "$BATS_TEST_TMPDIR/cc"
