@@ -48,3 +48,15 @@ flushes_disk() { # COMMANDS
 	flushes_disk 'relevo_flush_devices disk'
 	flushes_disk 'relevo_xen_disks() { echo xvda disk; }; relevo_xen_grow_disk uri web xvda 4096'
 }
+
+@test "a new volume is flushed before and after its tag is removed, and keeps the tag if the flush fails" {
+	stand_in lvs 'echo "  disk"'
+	stand_in lvchange 'echo untag >>calls'
+	stand_in sync 'echo "$*" >>calls'
+	sh -ec '. ./library; relevo_finish_volumes unfinished'
+	[ "$(xargs <calls)" = '--data disk untag --data disk' ]
+	rm calls
+	stand_in sync 'exit 1'
+	run ! sh -ec '. ./library; relevo_finish_volumes unfinished'
+	[ ! -e calls ]
+}

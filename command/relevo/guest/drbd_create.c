@@ -576,6 +576,6 @@ void drbd_plan_finish(struct plan *plan, const struct guest *guest, const struct
 {
 	const char *tag = unfinished_tag(guest, mirror);
 
-	plan_add_step(plan, both_hosts(guest, mirror), "relevo_remove_tags %s %s" GUEST_TAG_ADOPTED,
-		tag, tag);
+	plan_add_step(plan, both_hosts(guest, mirror),
+		"relevo_finish_volumes %s %s" GUEST_TAG_ADOPTED, tag, tag);
 }

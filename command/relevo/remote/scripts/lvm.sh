@@ -58,6 +58,17 @@ relevo_remove_tags() (
 	done
 )
 
+# TAG...: removes the tags that mark new volumes as unfinished. The first flush is for their content, and
+# is repeated after an interruption. The second is for LVM's metadata, because a tag permits a deletion.
+relevo_finish_volumes() (
+	for tag; do
+		paths=$(lvs --noheadings -o lv_path "@$tag") || :
+		echo "$paths" | xargs -r sync --data
+		relevo_remove_tags "$tag"
+		echo "$paths" | xargs -r sync --data
+	done
+)
+
 # LVM does not flush the disks to which it has written its metadata. A missing disk has no path.
 relevo_flush_lvm() (
 	pvs --noheadings -o pv_name | grep / | xargs -r sync --data
