@@ -20,6 +20,9 @@
 #define TERM_GRACE 250
 #define KILL_GRACE 500
 
+/* So many abandoned children are collected when they end. A guard allows only one. */
+#define ABANDONED_MAX 16
+
 enum { END, OUT, ERR, IN, STOP, SLOTS };
 
 /* The running side of a child: what is polled, and how far it got. */
@@ -259,6 +262,24 @@ static void reap(const struct run *run, struct child *child)
 	child->status = WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
 }
 
+/*
+ * Collects the abandoned children that have ended since, or a daemon would keep them as zombies.
+ * `pid` is one more to remember, or 0.
+ */
+static void reap_abandoned(pid_t pid)
+{
+	static _Thread_local pid_t abandoned[ABANDONED_MAX];
+
+	for (int i = 0; i < ABANDONED_MAX; i++) {
+		if (abandoned[i] && waitpid(abandoned[i], NULL, WNOHANG) != 0)
+			abandoned[i] = 0;
+		if (!abandoned[i]) {
+			abandoned[i] = pid;
+			pid = 0;
+		}
+	}
+}
+
 /* Keeps the last line that is not empty. ssh ends its own messages with CR LF. */
 static void keep_error(struct child *child, char *text, size_t length)
 {
@@ -310,6 +331,7 @@ static int perform(struct run *run, struct child *child, const struct deadline *
 		kill(-run->pid, SIGKILL); /* not reaped yet, so no other group has its number */
 	if (run->pid > 0 && !child->abandoned)
 		reap(run, child);
+	reap_abandoned(child->abandoned ? run->pid : 0);
 	run->output[run->out < run->most ? run->out : run->most] = '\0';
 	run->error[run->err] = '\0';
 	memcpy(child->errors, run->error, run->err + 1);

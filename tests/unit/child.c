@@ -208,6 +208,26 @@ static void hangs(void)
 	same(shell(&child, "sleep 1000", 0), -ETIMEDOUT, "one without any time");
 }
 
+/* This child escapes the signals by joining our process group, as if it hung in the kernel. */
+static void abandons(void)
+{
+	static const char script[] = "exec python3 -c 'import os, signal; "
+				     "os.setpgid(0, os.getpgid(os.getppid())); "
+				     "print(os.getpid(), flush=True); signal.pause()'";
+	struct child child = { 0 };
+	pid_t pid = 0;
+
+	setpgid(0, 0); /* a group that was inherited may be outside of the PID namespace */
+	for (long ms = 1000; !pid && ms < 60000; ms *= 2) {
+		shell(&child, script, ms);
+		pid = atoi(child.output);
+	}
+	ok(pid > 0 && child.abandoned, "one that cannot be ended is abandoned");
+	ok(pid > 0 && kill(pid, SIGKILL) == 0 && gone(pid), "... and ends later");
+	shell(&child, "true", 60000);
+	ok(pid > 0 && kill(pid, 0) < 0, "... and is no zombie after the next call");
+}
+
 static void never_quiet(void)
 {
 	int status = -1;
@@ -409,6 +429,7 @@ int main(void)
 	listens();
 	closes_early();
 	hangs();
+	abandons();
 	never_quiet();
 	grandchildren();
 	descriptors();
