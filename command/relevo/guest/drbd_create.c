@@ -575,7 +575,8 @@ void drbd_plan_create(struct plan *plan, const struct guest *guest, const struct
 void drbd_plan_finish(struct plan *plan, const struct guest *guest, const struct new_drbd *mirror)
 {
 	const char *tag = unfinished_tag(guest, mirror);
-
-	plan_add_step(plan, both_hosts(guest, mirror),
+	struct plan_step *step = plan_add_step(plan, both_hosts(guest, mirror),
 		"relevo_finish_volumes %s %s" GUEST_TAG_ADOPTED, tag, tag);
+
+	step->no_rollback = true; /* a rollback would find the volumes by this tag */
 }

@@ -62,7 +62,7 @@ relevo_remove_tags() (
 # is repeated after an interruption. The second is for LVM's metadata, because a tag permits a deletion.
 relevo_finish_volumes() (
 	for tag; do
-		paths=$(lvs --noheadings -o lv_path "@$tag") || :
+		paths=$(lvs --noheadings -o lv_path "@$tag")
 		echo "$paths" | xargs -r sync --data
 		relevo_remove_tags "$tag"
 		echo "$paths" | xargs -r sync --data
