@@ -75,8 +75,9 @@ def xen_image() -> Job:
     return Job("dom0", STATIC, partial(one_command, "dom0", [ROOT / "tests/lab/dom0"]), COMPILE)
 
 
-def style_checks() -> Job:
-    return Job("style", STATIC, lambda _: cases_of(style.check()), COMPILE)
+def style_checks(lints_all: bool) -> Job:
+    return Job("style", STATIC, lambda _: cases_of(style.check(lints_all)), COMPILE,
+               variant="" if lints_all else "changed")
 
 
 def compiler_warnings() -> Job:

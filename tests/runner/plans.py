@@ -2,6 +2,7 @@
 """plans: the jobs of each make target."""
 from __future__ import annotations
 
+import os
 import shutil
 
 import jobs
@@ -72,15 +73,15 @@ def release() -> list[Job]:
 def standard() -> list[Job]:
     build = _sanitized_build(False)
     suites = [item for item in all_suites().values() if not item.mark("night")]
-    return [build, jobs.style_checks(), jobs.explore(False), jobs.xen_image(), *_units(SANITIZED, build),
-            *_short_fuzzing(build), *_suites(suites, ("night",))]
+    return [build, jobs.style_checks(bool(os.environ.get("CI"))), jobs.explore(False), jobs.xen_image(),
+            *_units(SANITIZED, build), *_short_fuzzing(build), *_suites(suites, ("night",))]
 
 
 def _others(is_night: bool) -> list[Job]:
     """All that is no suite. Each fuzz target is a job, so that an interruption loses little."""
     build = _sanitized_build(is_night)
     length = jobs.LONG_FUZZ if is_night else jobs.SHORT_FUZZ
-    return [build, jobs.style_checks(), jobs.explore(True), jobs.xen_image(), *_units(SANITIZED, build),
+    return [build, jobs.style_checks(True), jobs.explore(True), jobs.xen_image(), *_units(SANITIZED, build),
             *(jobs.fuzzing(f"fuzz-{name}", [name], length, build) for name in jobs.parts("fuzz"))]
 
 

@@ -8,8 +8,8 @@ from pathlib import Path
 from typing import Iterator
 
 import absent_phrases
-import command
 import house
+import linters
 import reasons
 import shell_lint
 import shell_scripts
@@ -71,18 +71,10 @@ def begins(name: str, size: int = 200) -> str:
     return (ROOT / name).read_bytes()[:size].decode(errors="replace")
 
 
-def results() -> Iterator[tuple[str, str]]:
+def results(lints_all: bool) -> Iterator[tuple[str, str]]:
     """Name and complaint, empty if there is none, of each check."""
     files = tracked()
-    scripts = shell_lint.checked_files(ROOT, files)
-    pythons = [name for name in files
-               if name.endswith(".py") or begins(name).startswith("#!/usr/bin/env python3\n")]
-    linters: tuple[list[command.Word], ...] = (
-        ["clang-format", "--dry-run", "-Werror", *c_files(*SOURCES, "tests")],
-        ["shellcheck", *scripts], ["pyflakes3", *pythons])
-    for words in linters:
-        done = command.run(str(words[0]), words)
-        yield done.name, done.output or f"exit {done.code}" if done.code else ""
+    yield from linters.results(ROOT, files if lints_all else linters.changed_files(ROOT, files))
     yield "sizes", "\n".join(sizes())
     yield "rooms", "\n".join(house.complaints(ROOT))
     sources = [str(path.relative_to(ROOT)) for path in c_files(*SOURCES) if path.suffix == ".c"]
@@ -97,18 +89,17 @@ def results() -> Iterator[tuple[str, str]]:
     yield "phrases that tests expect to be absent", "\n".join(absent_phrases.complaints(ROOT, files))
     yield "shellcheck's exemptions", "\n".join(shell_lint.EXEMPTIONS.complaints(ROOT))
     yield "clang-tidy's exemptions", "\n".join(tidy.EXEMPTIONS.complaints(ROOT))
-    yield "clang-tidy", "\n".join(tidy.findings(ROOT))
     yield "reasons", "\n".join(reasons.complaints(ROOT))
     yield "gcc's warnings", "\n".join(warnings("build"))
     licensed = {name for name in files if name.endswith(LICENSED)} | set(shell_lint.new_bash_files(ROOT, files))
     yield "licence lines", "\n".join(name for name in sorted(licensed) if "SPDX-License-Identifier" not in begins(name))
 
 
-def check() -> Outcome:
+def check(lints_all: bool) -> Outcome:
     """As a stream of TAP."""
     began = time.monotonic()
     lines, failed = [], False
-    for number, (name, complaint) in enumerate(results(), 1):
+    for number, (name, complaint) in enumerate(results(lints_all), 1):
         lines.append(f"{'not ' if complaint else ''}ok {number} {name}\n{complaint}")
         failed = failed or bool(complaint)
     lines.append(f"1..{len(lines)}")

@@ -29,7 +29,7 @@ write_object() { # SOURCE [FUNCTION...]
 # Runs a check on the tree in this directory.
 check() { # EXPRESSION
 	run -0 env PYTHONPATH="$TESTS/runner" python3 -Bc "
-import absent_phrases, dataclasses, house, pathlib, shell_lint, shell_scripts, suite_rules, tidy
+import absent_phrases, dataclasses, house, linters, pathlib, shell_lint, shell_scripts, suite_rules, tidy
 root = pathlib.Path('.')
 sources = sorted(map(str, root.rglob('*.c')))
 files = sorted(str(path) for path in root.rglob('*') if path.is_file())
@@ -423,4 +423,51 @@ commit_all() {
 	sed -i 's, -$, lib/new.c,' $EXEMPT
 	check "dataclasses.replace(tidy.EXEMPTIONS, base_digest='$DIGEST').complaints(root)"
 	[[ $output == *"lib/gone.c had ended, and cannot be restored" ]] || fail "$output"
+}
+
+@test "the changed files are those that are new, edited or not yet in the upstream branch" {
+	git init --quiet upstream
+	cd upstream
+	touch same committed edited removed .clang-format
+	commit_all
+	git clone --quiet . ../clone
+	cd ../clone
+	local changed='linters.changed_files(root, [name for name in files if not name.startswith(".git/")])'
+	check "$changed"
+	complaints_are
+	echo x >committed
+	commit_all
+	echo x | tee edited 'new one'
+	rm removed
+	check "$changed"
+	complaints_are committed edited 'new one'
+	git checkout --quiet --detach
+	check "$changed"
+	complaints_are edited 'new one'
+	echo x >.clang-format
+	check "$changed"
+	complaints_are same committed edited 'new one' .clang-format
+}
+
+@test "the findings of a linter fail a run, unless the linter is newer than Debian 12's" {
+	local real version
+	real=$(command -v pyflakes3)
+	write_file unused.py 'import os'
+	mkdir bin said
+	for version in 2.4.0 2.5.9 2.10.0 3.2.0; do
+		write_file bin/pyflakes3 '#!/bin/sh' "[ \$1 != --version ] || exec echo $version Python 3.11.2" "exec $real \$1"
+		chmod 755 bin/pyflakes3
+		run -0 env PYTHONPATH="$TESTS/runner" python3 -Bc "
+import command, linters, pathlib
+command.ROOT, command.SAID = pathlib.Path.cwd(), pathlib.Path('said')
+command.ENVIRONMENT['PATH'] = '$PWD/bin:/usr/bin'
+print('failed:', *(name for name, complaint in linters.results(command.ROOT, ['unused.py']) if complaint))"
+		if [[ $version == 2.[45].* ]]; then
+			complaints_are 'failed: pyflakes3'
+		else
+			complaints_are failed: \
+				'style: pyflakes3 is newer than 2.5, so its findings do not count (they are in said/pyflakes3-findings)'
+			grep "'os' imported but unused" said/pyflakes3-findings
+		fi
+	done
 }
