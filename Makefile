@@ -50,6 +50,8 @@ handlers := $(patsubst fence/handlers/%.c,$(B)/handlers/%,$(wildcard fence/handl
 units   := $(patsubst tests/unit/%.c,$(B)/unit/%,$(wildcard tests/unit/*.c))
 fuzzers := $(patsubst tests/fuzz/%.c,$(B)/fuzz/%,$(wildcard tests/fuzz/*.c))
 fakes   := $(patsubst tests/fakes/%.c,$(B)/fakes/%,$(wildcard tests/fakes/*.c))
+command_fakes := $(B)/fakes/verdicts
+agent_fakes := $(filter-out $(command_fakes),$(fakes))
 explorer := $(patsubst %.c,$(B)/obj/%.o,$(wildcard tests/explore/*.c))
 pages   := $(patsubst $(B)/agents/%,$(B)/man/ocf_relevo_%.7,$(agents))
 fence_pages := $(patsubst $(B)/fence/%,$(B)/man/%.8,$(fences)) \
@@ -77,7 +79,7 @@ texts   := $(patsubst %,$(B)/texts/%.h,$(wildcard command/*/*/*.css command/*/*/
 sources  = $(shell find agents fence command lib tests -name '*.[ch]')
 
 .PHONY: all help agents programs units fuzzers fakes explore install install-agents stage deps-build deps-deb deps-demo deps-check deps-night deps-bench deps \
-	lab-guest lab-uml lab-bytecode demo check style check-all check-list check-release check-platforms check-fast check-unprivileged bench soak dist deb rpm format clean FORCE
+	lab-guest lab-uml lab-bytecode demo check style check-all check-list check-release check-platforms check-agents check-fast check-unprivileged bench soak dist deb rpm format clean FORCE
 .DELETE_ON_ERROR:
 .SECONDARY:
 
@@ -136,16 +138,21 @@ $(B)/obj/tests/%.part: $(B)/obj/tests/%.o
 
 $(B)/units: $(call parts_of,unit)
 $(B)/fuzzers: $(call parts_of,fuzz)
+$(B)/units $(B)/fuzzers: $(B)/lib.a
+# The runner names the units that need nothing of the command.
+$(B)/agent-units: $(AGENT_UNITS:%=$(B)/obj/tests/unit/%.part) $(B)/agents.a
 $(B)/fuzzers: private override CFLAGS += -DFUZZ -fsanitize=fuzzer
-$(B)/units $(B)/fuzzers: tests/support/parts.c $(B)/lib.a
+$(B)/units $(B)/agent-units $(B)/fuzzers: tests/support/parts.c
 	$(say)LINK $@
 	$(quiet)$(CC) $(CFLAGS) '-DPARTS=$(patsubst %.part,PART(%),$(notdir $(filter %.part,$^)))' \
-		$(LDFLAGS) -o $@ $(filter %.c,$^) $(filter %.part,$^) $(B)/lib.a $(LDLIBS) -ldl -lpthread
+		$(LDFLAGS) -o $@ $(filter %.c,$^) $(filter %.part,$^) $(filter %.a,$^) $(LDLIBS) -ldl -lpthread
 
-$(fakes): $(B)/fakes/%: tests/fakes/%.c $(B)/lib.a $(B)/flags
+$(agent_fakes): $(B)/agents.a
+$(command_fakes): $(B)/lib.a
+$(fakes): $(B)/fakes/%: tests/fakes/%.c $(B)/flags
 	@mkdir -p $(@D)
 	$(say)CC $@
-	$(quiet)$(CC) $(CFLAGS) $$(pkg-config --cflags fuse3) $(LDFLAGS) -o $@ $< $(B)/lib.a \
+	$(quiet)$(CC) $(CFLAGS) $$(pkg-config --cflags fuse3) $(LDFLAGS) -o $@ $< $(filter %.a,$^) \
 		$$(pkg-config --libs fuse3) $(LDLIBS)
 
 # Wherever it is built, it is the same. GCC 7, as in SLES 15, knows no -ffile-prefix-map, nor C17.
@@ -270,7 +277,7 @@ define HELP
 make deps    installs what the build and the tests need (deps-build: the build alone)
 make         builds all programs, under build/
 make install PREFIX=/usr DESTDIR=
-make agents  all but the relevo command (make install-agents installs that)
+make agents  all but the relevo command (install-agents and check-agents install and test that)
 make demo    shows a failover on this machine
 make check   the tests (check-fast: a minute of them; check ONLY=vip: one suite)
 make check-all  all tests, for hours; resumes (MINUTES=60: a time limit; check-list: what has passed)
@@ -338,6 +345,11 @@ check-fast: deps-check
 	@$(MAKE) --no-print-directory $(parallel) all fakes
 	@tests/lab/guest
 	@tests/run --fast
+
+check-agents: deps-check
+	@$(MAKE) --no-print-directory $(parallel) lab-guest lab-bytecode agents $(agent_fakes)
+	@$(MAKE) --no-print-directory -s install-agents DESTDIR=$(B)/stage
+	@tests/run --agents
 
 # What a package build runs: it installs nothing, and needs no root and no test host.
 check-unprivileged: programs $(B)/units

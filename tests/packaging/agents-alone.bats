@@ -23,3 +23,16 @@ files_in() { # DIRECTORY
 	diff <(files_in "new root") <(files_in "$root/build/stage" |
 		grep -vE '/(sbin|completions)/relevo$|/relevo\.8$|/share/relevo/|/relevo-(metrics|notify|verify)')
 }
+
+@test "check-agents gets the units of the agents, and no test that needs the command" {
+	run -0 env PYTHONPATH="$TESTS/runner" python3 -Bc '
+import agent_tests, re
+units = agent_tests.units()
+assert "arp" in units and "forecast" not in units and "plan" not in units, units
+assert {"vip", "fence-ipmi"} <= {suite.name for suite in agent_tests.suites()}
+for suite in agent_tests.suites():
+    for tags, name, body in re.findall(r"(?ms)^(# bats [^\n]*\n)?@test ([^\n]*)(.*?)^}", suite.path.read_text()):
+        if re.search(r"(?<![\w/-])relevo (backup|restore|status|doctor)|/command/", body) and not re.search("command|night", tags):
+            print(suite.name, name)'
+	[ -z "$output" ] || fail "these tests need the tag command: $output"
+}

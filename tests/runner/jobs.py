@@ -110,8 +110,8 @@ def _in_turn(name: str, folder: str, names: list[str], words: list[command.Word]
     return part_cases(outcome, folder, len(names))
 
 
-def units(name: str, names: list[str], directory: str, built_by: Job) -> Job:
-    words: list[command.Word] = [IN_TURN, name, ROOT / directory / "units", str(UNIT_SECONDS)]
+def units(name: str, names: list[str], program: str, built_by: Job) -> Job:
+    words: list[command.Word] = [IN_TURN, name, ROOT / program, str(UNIT_SECONDS)]
     return Job(name, UNIT, partial(_in_turn, name, "unit", names, words), COMPUTE,
                variant=built_by.variant, needs=(built_by.name,))
 

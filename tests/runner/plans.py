@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import shutil
 
+import agent_tests
 import jobs
 from jobs import GCC, SANITIZED, SHARES
 from room import Job
@@ -38,7 +39,7 @@ def _named(names: tuple[str, ...]) -> list[Suite]:
 
 
 def _units(directory: str, built_by: Job) -> list[Job]:
-    return [jobs.units(f"units-{share + 1}", jobs.parts("unit")[share::SHARES], directory, built_by)
+    return [jobs.units(f"units-{share + 1}", jobs.parts("unit")[share::SHARES], f"{directory}/units", built_by)
             for share in range(SHARES)]
 
 
@@ -60,6 +61,15 @@ def fast() -> list[Job]:
     """The units, the contract and the agents, as gcc built them."""
     build = _gcc_build()
     return [build, jobs.explore(False), *_units(GCC, build), *_suites(_named(FAST), ("slow", "night"))]
+
+
+def agents() -> list[Job]:
+    """The agents and the fencing toolkit, without a file of command/."""
+    names, program = agent_tests.units(), f"{GCC}/agent-units"
+    build = jobs.build("agent-units-build", GCC, program, f"AGENT_UNITS={' '.join(names)}")
+    return [build, *(jobs.units(f"agent-units-{share + 1}", names[share::SHARES], program, build)
+                     for share in range(SHARES)),
+            *_suites(agent_tests.suites(), (agent_tests.COMMAND_TAG, "night"))]
 
 
 def release() -> list[Job]:
@@ -97,7 +107,7 @@ def only(names: list[str], is_night: bool, text: str = "") -> list[Job]:
     known = {job.name: job for job in (*others, _gcc_build(), *_short_fuzzing(build),
                                        *map(jobs.platform, jobs.PLATFORMS))}
     for name in jobs.parts("unit"):
-        known[f"unit-{name}"] = jobs.units(f"unit-{name}", [name], SANITIZED, build)
+        known[f"unit-{name}"] = jobs.units(f"unit-{name}", [name], f"{SANITIZED}/units", build)
     items: dict[str, Suite] = {}
     chosen: dict[str, Job] = {}
     for name in (RENAMED.get(name, name) for name in names):

@@ -247,6 +247,7 @@ variables_with() { # TEXT...
 	done
 }
 
+# bats test_tags=command
 @test "variables that a live migration has damaged are reported, and a restart returns to the intact ones" {
 	flash_guest
 	run -0 "$DOMAIN" start
@@ -310,6 +311,7 @@ variables_with() { # TEXT...
 	until_true 5 grep -qa "migration.*$VARIABLES\.replaced" /var/log/messages
 }
 
+# bats test_tags=command
 @test "--keep deletes no backup with intact variables for one with damaged variables" {
 	local backups=$BATS_TEST_TMPDIR/backups intact damaged
 	mkdir "$backups"

@@ -772,6 +772,7 @@ print('relevo-state 1', 'window=guest\ttarget\tb\t/etc/drbd.conf\tCr0', f'until=
 	end_guest b
 }
 
+# bats test_tags=command
 @test "a guest that is being backed up migrates at once, and nothing is left of the backup" {
 	folder=$BATS_TEST_TMPDIR/backups
 	mkdir "$folder"
