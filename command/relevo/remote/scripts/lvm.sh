@@ -136,12 +136,16 @@ relevo_lvm_filter_rejects_drbd() (
 		END { exit !("r" in seen) || ("a" in seen) }'
 )
 
-# Succeeds if LVM does not read DRBD devices. With a devices file it reads only what is listed there.
+# Succeeds if LVM reads only the disks that are listed in its devices file.
+relevo_lvm_has_devices_file() (
+	[ -e /etc/lvm/devices/system.devices ] &&
+		[ "$(lvmconfig --type full devices/use_devicesfile 2>/dev/null)" = use_devicesfile=1 ]
+)
+
+# Succeeds if LVM does not read DRBD devices.
 relevo_lvm_ignores_drbd() (
 	command -v lvmconfig >/dev/null || exit 0
-	if [ "$(lvmconfig --type full devices/use_devicesfile 2>/dev/null)" = use_devicesfile=1 ]; then
-		[ ! -e /etc/lvm/devices/system.devices ] || exit 0
-	fi
+	! relevo_lvm_has_devices_file || exit 0
 	relevo_lvm_filter_rejects_drbd global_filter || relevo_lvm_filter_rejects_drbd filter
 )
 

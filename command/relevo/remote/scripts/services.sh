@@ -200,13 +200,22 @@ relevo_check_sbd_disks() (
 		relevo_fail 'it has another disk there, or none (/dev/disk/by-id has names that are the same on both hosts)'
 )
 
+# Prints the path of sbd's configuration, which is in /etc/sysconfig outside Debian.
+relevo_sbd_config() (
+	if [ ! -e /etc/default/sbd ] && [ -e /etc/sysconfig/sbd ]; then
+		echo /etc/sysconfig/sbd
+	else
+		echo /etc/default/sbd
+	fi
+)
+
 # DISK,DISK...
 relevo_configure_sbd_disks() (
-	printf 'SBD_DEVICE="%s"\nSBD_DELAY_START=yes\n' "$(echo "$1" | tr , ';')" >>/etc/default/sbd
+	printf 'SBD_DEVICE="%s"\nSBD_DELAY_START=yes\n' "$(echo "$1" | tr , ';')" >>"$(relevo_sbd_config)"
 )
 
 relevo_sbd_has_disks() (
-	grep -q '^SBD_DEVICE=.*/' /etc/default/sbd && systemctl is-enabled --quiet sbd
+	grep -q '^SBD_DEVICE=.*/' "$(relevo_sbd_config)" && systemctl is-enabled --quiet sbd
 )
 
 relevo_check_sbd() (

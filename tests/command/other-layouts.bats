@@ -1,0 +1,41 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: GPL-2.0-or-later
+# in: node
+# other-layouts: the command's steps on a host that is set up like RHEL, with /etc/sysconfig and LVM's devices file.
+load ../support/node.bash
+
+setup() {
+	is_throw_away
+}
+
+step() { # COMMAND
+	{ cat "$TESTS"/../command/relevo/remote/scripts/*.sh && echo "$1"; } | sh -e
+}
+
+@test "sbd's disks are written to the configuration that the host has" {
+	mkdir -p /etc/sysconfig
+	rm -f /etc/default/sbd
+	echo SBD_PACEMAKER=yes >/etc/sysconfig/sbd
+	step 'relevo_configure_sbd_disks /dev/a,/dev/b'
+	grep -x 'SBD_DEVICE="/dev/a;/dev/b"' /etc/sysconfig/sbd
+	[ ! -e /etc/default/sbd ]
+	step 'systemctl() { :; }; relevo_sbd_has_disks'
+	touch /etc/default/sbd
+	run -1 step 'systemctl() { :; }; relevo_sbd_has_disks'
+	step 'relevo_configure_sbd_disks /dev/c'
+	grep -x 'SBD_DEVICE="/dev/c"' /etc/default/sbd
+}
+
+# Without such a file, vgimportdevices would create one, which hides all other volume groups.
+@test "vgimportdevices is advised for a missing volume group only where LVM uses a devices file" {
+	mkdir -p /etc/lvm/devices
+	echo 'devices { use_devicesfile = 1 }' >/etc/lvm/lvmlocal.conf
+	run -1 step 'relevo_reach_group san'
+	[ "$output" = "there is no volume group 'san' (connect its disks)" ]
+	touch /etc/lvm/devices/system.devices
+	run -1 step 'relevo_reach_group san'
+	[ "$output" = "there is no volume group 'san' (connect its disks, and run vgimportdevices san)" ]
+	echo 'devices { use_devicesfile = 0 }' >/etc/lvm/lvmlocal.conf
+	run -1 step 'relevo_reach_group san'
+	[ "$output" = "there is no volume group 'san' (connect its disks)" ]
+}
