@@ -159,6 +159,21 @@ load ../support/simulated-cluster.bash
 	has 'late stays: no other node may run it'
 }
 
+@test "a drain does not blame memory for a VM that must stay apart from another" {
+	local name
+	host a 16
+	host b 16
+	vm on-a 1 a
+	vm on-b 1 b
+	constraint "<rsc_colocation id='foes' rsc='on-a' with-rsc='on-b' score='-INFINITY'/>"
+	start_cluster placement-strategy=balanced
+	for name in a b; do
+		run relevo drain $name --timeout=60s </dev/null
+		[[ $output != *'has room'* ]] || fail "$output"
+		has "on-$name stays: no other node may run it"
+	done
+}
+
 @test "a drain is refused if it would move another VM onto the drained host" {
 	host a 8
 	host b 8

@@ -297,9 +297,9 @@ static enum exit_code check_health(const struct relocation *relocation, const xm
 
 /* Asks the scheduler what would happen with the constraints that `add` adds. */
 static enum exit_code simulate_drain(const struct relocation *relocation,
-	struct service_moves *services,
 	void (*add)(const struct relocation *relocation, xmlNode *constraints))
 {
+	struct service_moves *services = &relocation->record->services;
 	struct deadline deadline = deadline_in(relocation->timeout_ms);
 	xmlDoc *cib = xmlCopyDoc((xmlDoc *)relocation->cib, 1), *reply = NULL;
 	const xmlNode *configuration = xml_child(xmlDocGetRootElement(cib), "configuration");
@@ -326,10 +326,9 @@ static enum exit_code simulate_drain(const struct relocation *relocation,
  */
 static enum exit_code predict_moves(struct relocation *relocation)
 {
-	struct service_moves *services = &relocation->record->services;
-	enum exit_code code = simulate_drain(relocation, services, add_bans);
+	enum exit_code code = simulate_drain(relocation, add_bans);
 
-	return code == EXIT_OK ? simulate_drain(relocation, services, add_constraints) : code;
+	return code == EXIT_OK ? simulate_drain(relocation, add_constraints) : code;
 }
 
 /* Estimates the time to stop and start a service, in ms, from the operation history. */
@@ -343,14 +342,31 @@ static long estimate_downtime(
 	return (stop > 0 ? stop : 0) + (start > 0 ? start : 0);
 }
 
-/* Bans the services as add_bans() does, in a cluster whose hosts have room for everything. */
-static void add_bans_and_room(const struct relocation *relocation, xmlNode *constraints)
+/* The same prediction for a cluster whose hosts have room for everything. */
+static enum exit_code predict_moves_with_room(
+	const struct relocation *relocation, const struct service_move **ret)
 {
-	xml_each (set, xml_child(constraints->parent, "crm_config"), "cluster_property_set")
+	struct relocation_record *record = arena_alloc(sizeof(*record));
+	struct service_moves *services = &record->services;
+	size_t size = (size_t)relocation->record->services.count * sizeof(*services->each);
+	xmlDoc *cib = xmlCopyDoc((xmlDoc *)relocation->cib, 1);
+	const xmlNode *options =
+		xml_child(cib_configuration(xmlDocGetRootElement(cib)), "crm_config");
+	struct relocation trial = *relocation;
+	enum exit_code code;
+
+	xml_each (set, options, "cluster_property_set")
 		xml_each (pair, set, "nvpair")
 			if (xml_is(pair, "name", "placement-strategy"))
 				xmlSetProp((xmlNode *)pair, BAD_CAST "value", BAD_CAST "default");
-	add_bans(relocation, constraints);
+	*record = *relocation->record;
+	services->each = memcpy(arena_alloc(size), services->each, size);
+	trial.record = record;
+	trial.cib = cib;
+	code = predict_moves(&trial);
+	xmlFreeDoc(cib);
+	*ret = services->each;
+	return code;
 }
 
 static bool stays(const struct relocation *relocation, const struct service_move *service)
@@ -364,8 +380,7 @@ static enum exit_code find_unfit(const struct relocation *relocation, struct wor
 {
 	const struct service_moves *services = &relocation->record->services;
 	const xmlNode *cib = xmlDocGetRootElement(relocation->cib);
-	size_t size = (size_t)services->count * sizeof(*services->each);
-	struct service_moves trial = *services;
+	const struct service_move *trial = NULL;
 	enum exit_code code = EXIT_OK;
 
 	for (int i = 0; i < services->count && code == EXIT_OK && memory_is_enforced(cib); i++) {
@@ -373,11 +388,9 @@ static enum exit_code find_unfit(const struct relocation *relocation, struct wor
 
 		if (!stays(relocation, &services->each[i]) || !vm || cib_kind(vm) != KIND_GUEST)
 			continue;
-		if (trial.each == services->each) {
-			trial.each = memcpy(arena_alloc(size), services->each, size);
-			code = simulate_drain(relocation, &trial, add_bans_and_room);
-		}
-		if (trial.each[i].change == MOVE_LIVE || trial.each[i].change == MOVE_RESTART)
+		if (!trial)
+			code = predict_moves_with_room(relocation, &trial);
+		if (trial[i].change == MOVE_LIVE || trial[i].change == MOVE_RESTART)
 			words_add(ret, services->each[i].id);
 	}
 	return code;
