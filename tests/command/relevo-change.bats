@@ -58,6 +58,14 @@ has_no_old_data() {
 	LOOK='cibadmin --query' cut_off g5-vdb-mirrors change g5 disk=+8M
 	run -2 relevo change g5 disk=+20M
 	[[ $output == *"was interrupted: relevo change g5 disk=+8M completes it"* ]] || fail "$output"
+	LOOK='crm_resource --resource g5 --get-parameter mirrors' cut_off g5-vdb change g5 disk=+8M
+	lab run a sh -c 'cp /usr/sbin/crm_resource /run/crm_resource; chmod +x /run/crm_resource
+		printf "#!/bin/sh\ncase \$* in *mirrors*g5-vdb*) exit 1 ;; esac\nexec /run/crm_resource \"\$@\"\n" >/run/failing
+		chmod +x /run/failing; mount --bind /run/failing /usr/sbin/crm_resource'
+	run relevo change g5 disk=+8M
+	lab run a umount -l /usr/sbin/crm_resource
+	[[ $output == *"incomplete; run the same command again"* ]] || fail "$output"
+	lab run a crm_resource --resource g5 --get-parameter mirrors | grep -w g5-vdb
 	relevo change g5 disk=+8M
 	[ "$(lab run a virsh domblklist g5 | grep -c drbd)" = 2 ]
 	[ "$(volumes a)" = "vg g5 vg g5-vdb vg g5-vdb.md vg g5.md" ]

@@ -97,6 +97,8 @@ static void plan_mirrors_parameter(
 	step->undo = shell_command(SET_MIRRORS, guest->id, edit_list(current, name, !include));
 	shell_add(&step->undo, WAIT_FOR_CLUSTER);
 	step->undo_required = true;
+	/* If an interrupted run has got this far, the VM may already use the disk. */
+	step->no_rollback = include && value_has_word(current, name, strlen(name));
 }
 
 /* Adds the clone to the CIB. Pacemaker starts it on the hosts, where DRBD is already up. */
