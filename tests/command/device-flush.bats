@@ -60,3 +60,9 @@ flushes_disk() { # COMMANDS
 	run ! sh -ec '. ./library; relevo_finish_volumes unfinished'
 	[ ! -e calls ]
 }
+
+@test "a tag does not count as removed if LVM cannot list its volumes" {
+	stand_in lvs 'exit 5'
+	run -5 sh -ec '. ./library; relevo_remove_tags unfinished'
+	run -5 sh -ec '. ./library; relevo_finish_volumes unfinished'
+}

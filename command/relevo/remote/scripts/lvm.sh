@@ -54,7 +54,8 @@ relevo_remove_tagged_volumes() (
 # TAG...: removes the tags from all volumes.
 relevo_remove_tags() (
 	for tag; do
-		lvs --noheadings -o lv_path "@$tag" | xargs -r lvchange --quiet --deltag "$tag"
+		paths=$(lvs --noheadings -o lv_path "@$tag")
+		echo "$paths" | xargs -r lvchange --quiet --deltag "$tag"
 	done
 )
 
