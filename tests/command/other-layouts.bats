@@ -26,15 +26,15 @@ step() { # COMMAND
 	grep -x 'SBD_DEVICE="/dev/c"' /etc/default/sbd
 }
 
-# Without such a file, vgimportdevices would create one, which hides all other volume groups.
-@test "vgimportdevices is advised for a missing volume group only where LVM uses a devices file" {
+# Without such a file, lvmdevices would create one, which hides all other volume groups.
+@test "lvmdevices is advised for a missing volume group only where LVM uses a devices file" {
 	mkdir -p /etc/lvm/devices
 	echo 'devices { use_devicesfile = 1 }' >/etc/lvm/lvmlocal.conf
 	run -1 step 'relevo_reach_group san'
 	[ "$output" = "there is no volume group 'san' (connect its disks)" ]
 	touch /etc/lvm/devices/system.devices
 	run -1 step 'relevo_reach_group san'
-	[ "$output" = "there is no volume group 'san' (connect its disks, and run vgimportdevices san)" ]
+	[ "$output" = "there is no volume group 'san' (connect its disks, and run lvmdevices --adddev DISK)" ]
 	echo 'devices { use_devicesfile = 0 }' >/etc/lvm/lvmlocal.conf
 	run -1 step 'relevo_reach_group san'
 	[ "$output" = "there is no volume group 'san' (connect its disks)" ]

@@ -38,12 +38,13 @@ relevo_reach_group() (
 		relevo_fail "LVM does not answer about volume group '$1' (check the paths to its disks)" || exit 124
 	fi
 	small=$(printf '%s\n' "$disks" | tr -d ' ' | awk -F'|' 'NF == 5 && $3 + $4 > $5 { print $1; exit }')
-	import=
-	! relevo_lvm_has_devices_file || import=", and run vgimportdevices $1"
+	# vgimportdevices would write the metadata of the group, without the lock that relevo takes for that.
+	also=
+	! relevo_lvm_has_devices_file || also=", and run lvmdevices --adddev DISK"
 	if [ -z "$uuid" ]; then
-		relevo_fail "there is no volume group '$1' (connect its disks$import)"
+		relevo_fail "there is no volume group '$1' (connect its disks$also)"
 	elif printf '%s\n' "$disks" | grep -q '| *missing *|'; then
-		relevo_fail "volume group '$1' lacks a disk (connect it$import; pvs shows which)"
+		relevo_fail "volume group '$1' lacks a disk (connect it$also; pvs shows which)"
 	elif [ -n "$small" ]; then
 		relevo_fail "disk $small is smaller than volume group '$1' expects (rescan it, and resize its multipath device)"
 	elif duplicate=$(relevo_find_duplicate_disk "$1") && [ -n "$duplicate" ]; then
