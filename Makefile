@@ -349,7 +349,7 @@ check-fast: deps-check
 check-agents: deps-check
 	@$(MAKE) --no-print-directory $(parallel) lab-guest lab-bytecode agents $(agent_fakes)
 	@$(MAKE) --no-print-directory -s install-agents DESTDIR=$(B)/stage
-	@tests/run --agents
+	@tests/run --agents $(call option,ONLY,only) $(selection)
 
 # What a package build runs: it installs nothing, and needs no root and no test host.
 check-unprivileged: programs $(B)/units

@@ -114,6 +114,7 @@ survives_second_cut() { # EARLIER LOSSES
 	until_true 60 eval 'lab run a crm_mon -1 | grep -q "Online: . a b "'
 }
 
+# bats test_tags=command
 @test "while one host is shut down, the other keeps quorum without qnetd, and without the daemon" {
 	before=$(losses a)
 	stop b pacemakerd

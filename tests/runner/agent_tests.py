@@ -12,8 +12,9 @@ LOCAL_INCLUDE = re.compile(r'^#include "(.+)"', re.M)
 
 
 def suites() -> list[Suite]:
-    """Those of the agents and of fencing that run on a single host in namespaces."""
-    return [suite for suite in all_suites().values() if suite.node == "ns" and not suite.mark("night")
+    """Those of the agents and of fencing that run in namespaces, except on the large shared cluster."""
+    return [suite for suite in all_suites().values()
+            if suite.kind == "ns" and not any(map(suite.mark, ("night", "shares", "alone")))
             and suite.path.relative_to(TESTS).parts[0] in ("agents", "fence")]
 
 

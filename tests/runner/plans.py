@@ -63,13 +63,20 @@ def fast() -> list[Job]:
     return [build, jobs.explore(False), *_units(GCC, build), *_suites(_named(FAST), ("slow", "night"))]
 
 
-def agents() -> list[Job]:
-    """The agents and the fencing toolkit, without a file of command/."""
-    names, program = agent_tests.units(), f"{GCC}/agent-units"
-    build = jobs.build("agent-units-build", GCC, program, f"AGENT_UNITS={' '.join(names)}")
-    return [build, *(jobs.units(f"agent-units-{share + 1}", names[share::SHARES], program, build)
+def agents(names: list[str], text: str = "") -> list[Job]:
+    """The agents and the fencing toolkit, without a file of command/. names: only these jobs."""
+    units, program = agent_tests.units(), f"{GCC}/agent-units"
+    build = jobs.build("agent-units-build", GCC, program, f"AGENT_UNITS={' '.join(units)}")
+    plan = [build, *(jobs.units(f"agent-units-{share + 1}", units[share::SHARES], program, build)
                      for share in range(SHARES)),
-            *_suites(agent_tests.suites(), (agent_tests.COMMAND_TAG, "night"))]
+            *_suites(agent_tests.suites(), (agent_tests.COMMAND_TAG, "night"), text)]
+    if not names:
+        return plan
+    known = {job.name: job for job in (*plan, *(jobs.units(f"unit-{name}", [name], program, build) for name in units))}
+    if unknown := [name for name in names if name not in known]:
+        raise NoSuchTest(f"there is no test '{unknown[0]}' of the agents "
+                         f"(ONLY takes unit-NAME, {', '.join(job.name for job in plan)})")
+    return [known[name] for name in dict.fromkeys([*(need for name in names for need in known[name].needs), *names])]
 
 
 def release() -> list[Job]:
