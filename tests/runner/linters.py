@@ -24,10 +24,12 @@ def _git(root: Path, *words: str) -> str | None:
 
 
 def changed_files(root: Path, files: list[str]) -> list[str]:
-    """Those that are new or differ from the upstream branch, committed or not. Without such a branch, commits
-    count as checked."""
-    base = (_git(root, "merge-base", "HEAD", "@{upstream}") or "HEAD").strip()
-    edited = _git(root, "diff", "-z", "--name-only", "--relative", base, "--")
+    """Those that are new or differ from the upstream branch, committed or not. A branch without one is
+    compared with the main branch of the origin. Without that too, all files count as changed."""
+    base = _git(root, "merge-base", "HEAD", "@{upstream}") or _git(root, "merge-base", "HEAD", "origin/HEAD")
+    if not base:
+        return files
+    edited = _git(root, "diff", "-z", "--name-only", "--relative", base.strip(), "--")
     new = _git(root, "ls-files", "-z", "--others", "--exclude-standard")
     if edited is None or new is None:
         return files

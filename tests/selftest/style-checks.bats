@@ -443,17 +443,21 @@ commit_all() {
 	complaints_are committed edited 'new one'
 	git checkout --quiet --detach
 	check "$changed"
-	complaints_are edited 'new one'
+	complaints_are committed edited 'new one'
 	echo x >.clang-format
 	check "$changed"
 	complaints_are same committed edited 'new one' .clang-format
+	cd ../upstream
+	check "$changed"
+	complaints_are same committed edited removed .clang-format
 }
 
 @test "the findings of a linter fail a run, unless the linter is newer than Debian 12's" {
 	local real version
 	real=$(command -v pyflakes3)
 	write_file unused.py 'import os'
-	mkdir bin said
+	mkdir -p bin said tests/runner
+	touch tests/runner/{shellcheck,tidy}-exempt
 	for version in 2.4.0 2.5.9 2.10.0 3.2.0; do
 		write_file bin/pyflakes3 '#!/bin/sh' "[ \$1 != --version ] || exec echo $version Python 3.11.2" "exec $real \$1"
 		chmod 755 bin/pyflakes3
