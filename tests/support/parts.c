@@ -50,6 +50,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	return run(data, size);
 }
 #else
+/* Most units define main(void), and from version 17 on clang's sanitizer compares the types. */
+#ifdef __clang__
+__attribute__((no_sanitize("function")))
+#endif
 int main(int argc, char **argv)
 {
 	return part_find()(argc, argv);

@@ -56,7 +56,7 @@ lab() {
 		for stage in (dom0["STAGE"], pathlib.Path("stage")):
 		    libraries = dom0["read_needed_libraries"](stage)
 		    print(dom0["is_fresh"](pathlib.Path("stamp"), libraries),
-		          "libfuse3-3" in dom0["find_library_packages"](libraries))
+		          any(name.startswith("libfuse3-") for name in dom0["find_library_packages"](libraries)))
 	PY
 	[ "$output" = $'True False\nFalse True' ] || fail "$output"
 }
