@@ -168,7 +168,7 @@ load ../support/simulated-cluster.bash
 	constraint "<rsc_colocation id='foes' rsc='on-a' with-rsc='on-b' score='-INFINITY'/>"
 	start_cluster placement-strategy=balanced
 	for name in a b; do
-		run relevo drain $name --timeout=60s </dev/null
+		run -0 relevo drain $name --timeout=60s </dev/null
 		[[ $output != *'has room'* ]] || fail "$output"
 		has "on-$name stays: no other node may run it"
 	done

@@ -34,7 +34,7 @@ step() { # COMMAND
 	[ "$output" = "there is no volume group 'san' (connect its disks)" ]
 	touch /etc/lvm/devices/system.devices
 	run -1 step 'relevo_reach_group san'
-	[ "$output" = "there is no volume group 'san' (connect its disks, and run lvmdevices --adddev DISK)" ]
+	[ "$output" = "there is no volume group 'san' (connect its disks, and run lvmdevices --adddev with each disk or multipath device)" ]
 	echo 'devices { use_devicesfile = 0 }' >/etc/lvm/lvmlocal.conf
 	run -1 step 'relevo_reach_group san'
 	[ "$output" = "there is no volume group 'san' (connect its disks)" ]

@@ -13,6 +13,22 @@ cut_off() { # WORDS VERB...
 		sleep 0.1; done; kill -KILL \$!"
 }
 
+# On node a, crm_resource cannot set `mirrors` to this value. Its first failure is slow, and leaves /run/reached.
+break_crm_resource() { # VALUE
+	lab run a sh -c 'echo "$0" >/run/failing' "#!/bin/sh
+		case \$* in *'--parameter-value $1') mkdir /run/reached && sleep 2; exit 1 ;; esac
+		exec /run/crm_resource \"\$@\""
+	lab run a sh -c 'rm -rf /run/reached; cp /usr/sbin/crm_resource /run; chmod +x /run/crm_resource /run/failing
+		mount --bind /run/failing /usr/sbin/crm_resource'
+}
+
+# The change fails because of that, and must not undo what an earlier call has done.
+stays_incomplete() { # CHANGE
+	run relevo change g5 "$1"
+	lab run a umount -l /usr/sbin/crm_resource
+	[[ $output == *"incomplete; run the same command again"* ]] || fail "$output"
+}
+
 no_verify() {
 	! says a cs:Verify
 }
@@ -59,12 +75,8 @@ has_no_old_data() {
 	run -2 relevo change g5 disk=+20M
 	[[ $output == *"was interrupted: relevo change g5 disk=+8M completes it"* ]] || fail "$output"
 	LOOK='crm_resource --resource g5 --get-parameter mirrors' cut_off g5-vdb change g5 disk=+8M
-	lab run a sh -c 'cp /usr/sbin/crm_resource /run/crm_resource; chmod +x /run/crm_resource
-		printf "#!/bin/sh\ncase \$* in *mirrors*g5-vdb*) exit 1 ;; esac\nexec /run/crm_resource \"\$@\"\n" >/run/failing
-		chmod +x /run/failing; mount --bind /run/failing /usr/sbin/crm_resource'
-	run relevo change g5 disk=+8M
-	lab run a umount -l /usr/sbin/crm_resource
-	[[ $output == *"incomplete; run the same command again"* ]] || fail "$output"
+	break_crm_resource 'g5 g5-vdb'
+	stays_incomplete disk=+8M
 	lab run a crm_resource --resource g5 --get-parameter mirrors | grep -w g5-vdb
 	relevo change g5 disk=+8M
 	[ "$(lab run a virsh domblklist g5 | grep -c drbd)" = 2 ]
@@ -74,6 +86,9 @@ has_no_old_data() {
 	until_true 30 no_verify
 	run -0 lab run a cat /proc/drbd
 	[[ ! $output =~ oos:[1-9] ]] || fail "$output"
+	break_crm_resource g5
+	LOOK='ls /run' cut_off reached change g5 vdb=-
+	stays_incomplete vdb=-
 	relevo change g5 vdb=-
 	[ "$(volumes a) $(volumes b)" = "vg g5 vg g5.md vg g5 vg g5.md" ]
 	[ "$(lab run a virsh domblklist g5 | grep -c drbd)" = 1 ]

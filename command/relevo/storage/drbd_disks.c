@@ -416,7 +416,9 @@ static void plan_tags(struct disk_change *change, const char *mirror, const char
 			"lvchange --quiet --deltag %s.%s" GUEST_TAG_REMOVING_DISK " %p", tag, disk,
 			&volumes);
 	}
-	guest_plan_steps(change->early, guest, &steps, NULL, false);
+	/* Once an interrupted run has taken the disk out of the definition, only its tags lead to
+	 * it. */
+	guest_plan_steps(change->early, guest, &steps, NULL, !guest_find_disk(guest, disk));
 }
 
 const char *drbd_disks_find_pending_removal(const struct guest *guest, const char *disk)

@@ -40,7 +40,7 @@ relevo_reach_group() (
 	small=$(printf '%s\n' "$disks" | tr -d ' ' | awk -F'|' 'NF == 5 && $3 + $4 > $5 { print $1; exit }')
 	# vgimportdevices would write the metadata of the group, without the lock that relevo takes for that.
 	also=
-	! relevo_lvm_has_devices_file || also=", and run lvmdevices --adddev DISK"
+	! relevo_lvm_has_devices_file || also=", and run lvmdevices --adddev with each disk or multipath device"
 	if [ -z "$uuid" ]; then
 		relevo_fail "there is no volume group '$1' (connect its disks$also)"
 	elif printf '%s\n' "$disks" | grep -q '| *missing *|'; then
