@@ -162,7 +162,7 @@ for found in json.load(sys.stdin)["findings"]:
 	web_runs "$(block_disk /dev/drbd0; file_disk "$WORK/system.qcow2" | sed s/vda/vdb/)"
 	write_cib "$(guest_entries web m0 r0; guest_entries shop m1 r1)" "$(ties web m0; ties web m1; ties shop m1)"
 	printf '%s\n' 'resource r0 {' 'options { quorum majority; }' "$VOLUME $HOSTS" '}' >/etc/drbd.d/r0.res
-	stand_in drbdadm '[ $1 = adjust ] || exec /usr/sbin/drbdadm "$@"'
+	stand_in drbdadm 'case $* in *resource-options*) ;; *) exec /usr/sbin/drbdadm "$@" ;; esac'
 	for check in foreign-mirror drbd-quorum disk-mode; do
 		[ -n "$(findings $check)" ] || fail $check
 		findings $check | sh -e

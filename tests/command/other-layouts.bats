@@ -31,11 +31,11 @@ step() { # COMMAND
 	mkdir -p /etc/lvm/devices
 	echo 'devices { use_devicesfile = 1 }' >/etc/lvm/lvmlocal.conf
 	run -1 step 'relevo_reach_group san'
-	[ "$output" = "there is no volume group 'san' (connect its disks)" ]
+	[ "${lines[-1]}" = "there is no volume group 'san' (connect its disks)" ]
 	touch /etc/lvm/devices/system.devices
 	run -1 step 'relevo_reach_group san'
-	[ "$output" = "there is no volume group 'san' (connect its disks, and run lvmdevices --adddev with each disk or multipath device)" ]
+	[ "${lines[-1]}" = "there is no volume group 'san' (connect its disks, and run lvmdevices --adddev with each disk or multipath device)" ]
 	echo 'devices { use_devicesfile = 0 }' >/etc/lvm/lvmlocal.conf
 	run -1 step 'relevo_reach_group san'
-	[ "$output" = "there is no volume group 'san' (connect its disks)" ]
+	[ "${lines[-1]}" = "there is no volume group 'san' (connect its disks)" ]
 }
