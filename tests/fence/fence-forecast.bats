@@ -49,6 +49,7 @@ judge() { # SEED FIRST COUNT
 	[[ $output =~ ^fenced=[1-9][0-9]*\ unfenced=[1-9] ]] || fail "only one outcome occurred: $output"
 }
 
+# bats test_tags=command
 @test "relevo and the fencer agree on a few configurations" {
 	judge 0 0 6
 }

@@ -12,9 +12,11 @@ LOCAL_INCLUDE = re.compile(r'^#include "(.+)"', re.M)
 
 
 def suites() -> list[Suite]:
-    """Those of the agents and of fencing that run in namespaces, except on the large shared cluster."""
+    """Those of the agents and of fencing that run in namespaces, except on the large shared cluster. The tests
+    in a lab build on each other, so such a suite is left out whole if one of them needs the command."""
     return [suite for suite in all_suites().values()
             if suite.kind == "ns" and not any(map(suite.mark, ("night", "shares", "alone")))
+            and not (suite.lab and suite.has_tag(COMMAND_TAG))
             and suite.path.relative_to(TESTS).parts[0] in ("agents", "fence")]
 
 
