@@ -21,7 +21,7 @@ setup() {
 }
 
 teardown() {
-	! mountpoint -q /sys/block || umount /sys/block
+	! mountpoint -q /sys/block || umount -l /sys/block
 }
 
 flushes_disk() { # COMMANDS

@@ -139,8 +139,8 @@ relevo_lvm_filter_rejects_drbd() (
 
 # Succeeds if LVM reads only the disks that are listed in its devices file.
 relevo_lvm_has_devices_file() (
-	[ -e /etc/lvm/devices/system.devices ] &&
-		[ "$(lvmconfig --type full devices/use_devicesfile 2>/dev/null)" = use_devicesfile=1 ]
+	[ -e /etc/lvm/devices/system.devices ] || exit 1
+	[ "$(lvmconfig --type full devices/use_devicesfile 2>/dev/null)" = use_devicesfile=1 ]
 )
 
 # Succeeds if LVM does not read DRBD devices.
