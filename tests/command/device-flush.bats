@@ -36,12 +36,13 @@ flushes_disk() { # COMMANDS
 	sh -ec '. ./library; relevo_flush_lvm'
 }
 
-@test "a volume is flushed after it was filled, zeroed or grown, and before its snapshot" {
+@test "a volume is flushed after it was created, filled, zeroed or grown, and before its snapshot" {
 	stand_in lvchange :
 	stand_in blockdev 'echo 4096'
 	mount -t tmpfs tmpfs /sys/block
 	mkdir /sys/block/drbd0
 	echo 8 >/sys/block/drbd0/size
+	flushes_disk 'relevo_ensure_volume disk'
 	flushes_disk 'relevo_with_volume disk :'
 	flushes_disk 'relevo_zero_extension uri web vda disk 4096 4096'
 	flushes_disk 'relevo_drbd_zero_unused disk 0 4096'
@@ -61,8 +62,13 @@ flushes_disk() { # COMMANDS
 	[ ! -e calls ]
 }
 
-@test "a tag does not count as removed if LVM cannot list its volumes" {
+@test "a step fails and changes nothing if LVM cannot list the volumes of its tag" {
+	local call
 	stand_in lvs 'exit 5'
-	run -5 sh -ec '. ./library; relevo_remove_tags unfinished'
-	run -5 sh -ec '. ./library; relevo_finish_volumes unfinished'
+	for call in lvcreate lvchange lvremove; do stand_in $call 'touch changed'; done
+	for call in remove_tags finish_volumes remove_tagged_volumes 'remove_volume disk' \
+		'ensure_tagged_volume disk' 'check_volume_shared disk'; do
+		run -5 sh -ec ". ./library; relevo_$call unfinished"
+	done
+	[ ! -e changed ]
 }

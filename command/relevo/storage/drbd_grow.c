@@ -203,9 +203,13 @@ static void plan_mirror(struct disk_change *change, const struct guest_disk *dis
 	plan_add_step(plan, guest->on, "%s %s %s %s %s", guest_hypervisor(guest)->announce_size,
 		guest->uri, guest->domain, disk->name, device)
 		->follows_guest = true;
-	for (int i = 0; i < count; i++)
-		tags.run[growths[i].host] = shell_command(
+	for (int i = 0; i < count; i++) {
+		struct commands *run = &tags.run[growths[i].host];
+
+		*run = shell_command(
 			"lvchange --quiet --deltag %s %s", tag, growths[i].volume->path);
+		shell_add(run, "sync --data %s", growths[i].volume->path);
+	}
 	guest_plan_steps(plan, guest, &tags, NULL, true);
 }
 

@@ -3,16 +3,18 @@
 # LVM volumes and other backing disks. A device is flushed with sync --data, because the sync of uutils
 # ignores its operands without an option. It then flushes the file systems, but not the cache of a disk.
 
-# PATH LVCREATE_ARGUMENT...
+# PATH LVCREATE_ARGUMENT...: the flush is for LVM's metadata.
 relevo_ensure_volume() (
-	[ ! -e "$1" ] || exit 0
+	path=$1
 	shift
-	lvcreate --quiet --yes "$@"
+	[ -e "$path" ] || lvcreate --quiet --yes "$@"
+	sync --data "$path"
 )
 
-# PATH TAG
-relevo_volume_has_tag() (
-	lvs --noheadings -o lv_path "@$2" | tr -d ' ' | grep -qxF "$1"
+# TAG [PATH]: prints the volumes that have the tag, or only this one. Fails if LVM cannot list them.
+relevo_tagged_volumes() (
+	paths=$(lvs --noheadings -o lv_path "@$1") || exit
+	printf '%s\n' "$paths" | awk -v path="${2-}" 'NF && (path == "" || $1 == path) { print $1 }'
 )
 
 # PATH UUID [PATH UUID]...: fails if a volume is gone, or another one has its name.
@@ -35,26 +37,29 @@ relevo_check_volume_size() (
 
 # PATH TAG LVCREATE_ARGUMENT...: creates a volume with the tag, unless an interrupted run has done so.
 relevo_ensure_tagged_volume() (
-	! relevo_volume_has_tag "$1" "$2" || exit 0
+	found=$(relevo_tagged_volumes "$2" "$1") || exit
+	[ -z "$found" ] || exit 0
 	shift
 	lvcreate --quiet --yes --addtag "$@"
 )
 
 # PATH TAG: removes the volume if it has the tag.
 relevo_remove_volume() (
-	! relevo_volume_has_tag "$1" "$2" || lvremove --quiet --yes "$1"
+	found=$(relevo_tagged_volumes "$2" "$1") || exit
+	[ -z "$found" ] || lvremove --quiet --yes "$1"
 )
 
 # TAG
 relevo_remove_tagged_volumes() (
 	command -v lvs >/dev/null || exit 0
-	lvs --noheadings -o lv_path "@$1" | xargs -r lvremove --quiet --yes
+	paths=$(relevo_tagged_volumes "$1") || exit
+	echo "$paths" | xargs -r lvremove --quiet --yes
 )
 
 # TAG...: removes the tags from all volumes.
 relevo_remove_tags() (
 	for tag; do
-		paths=$(lvs --noheadings -o lv_path "@$tag")
+		paths=$(relevo_tagged_volumes "$tag") || exit
 		echo "$paths" | xargs -r lvchange --quiet --deltag "$tag"
 	done
 )
@@ -63,9 +68,9 @@ relevo_remove_tags() (
 # is repeated after an interruption. The second is for LVM's metadata, because a tag permits a deletion.
 relevo_finish_volumes() (
 	for tag; do
-		paths=$(lvs --noheadings -o lv_path "@$tag")
+		paths=$(relevo_tagged_volumes "$tag") || exit
 		echo "$paths" | xargs -r sync --data
-		relevo_remove_tags "$tag"
+		echo "$paths" | xargs -r lvchange --quiet --deltag "$tag"
 		echo "$paths" | xargs -r sync --data
 	done
 )
@@ -182,7 +187,8 @@ relevo_change_group() (
 
 # PATH TAG: hosts that were installed from one image have the same UUID for different groups.
 relevo_check_volume_shared() (
-	relevo_volume_has_tag "$1" "$2" ||
+	found=$(relevo_tagged_volumes "$2" "$1") || exit
+	[ -n "$found" ] ||
 		relevo_fail "it does not see the new volume $1, so its group only has the same UUID (vgchange --uuid changes that)"
 )
 

@@ -164,7 +164,7 @@ static void plan_replica(struct change *change, const struct change_request *req
 	step = plan_add_step(plan, host, "relevo_drbd_await_sync %s", volume);
 	step->title = arena_printf("resynchronising %s on %s", request->disk, host);
 	step->shows_output = true;
-	step = plan_add_step(plan, host, "relevo_remove_tags %s", moves[0].tag);
+	step = plan_add_step(plan, host, "relevo_finish_volumes %s", moves[0].tag);
 	shell_append(&step->run, proof_remove_volumes(replica->host, &old_volumes));
 	shell_add(&step->run, "sync --data %s", disk);
 }

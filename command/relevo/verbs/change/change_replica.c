@@ -285,7 +285,7 @@ static void plan_move(struct plan *plan, const struct replica_move *move)
 		has_tagged_volume(move, MOVE_TARGET))
 		plan_add_step(plan,
 			arena_printf("%s %s", guest->hosts[MOVE_KEPT], guest->hosts[MOVE_TARGET]),
-			"relevo_remove_tags %s", move->tag);
+			"relevo_finish_volumes %s", move->tag);
 }
 
 static void describe_move(struct change *change, const struct replica_move *move)
