@@ -59,10 +59,12 @@ static void read_variables(const xmlNode *domain, struct domain_firmware *ret)
 	if (*path == '/')
 		copy_path(ret->variables, sizeof(ret->variables), "", path);
 	ret->variables_are_no_file = source && !*xml_get(source, "file");
+	ret->has_varstore = xml_child(os, "varstore") != NULL;
 	/* If the firmware's own file can be written, it has them. */
 	ret->has_variables =
 		nvram ||
-		((xml_is(os, "firmware", "efi") || xml_is(loader, "type", "pflash")) &&
+		(!ret->has_varstore &&
+			(xml_is(os, "firmware", "efi") || xml_is(loader, "type", "pflash")) &&
 			!xml_is(loader, "stateless", "yes") && !xml_is(loader, "readonly", "no"));
 	xmlFree(text);
 }

@@ -129,6 +129,7 @@ struct domain_firmware {
 	enum domain_tpm kind;
 	bool has_variables;         /* also if their path is libvirt's to choose */
 	bool variables_are_no_file; /* they are on a block device or on the network */
+	bool has_varstore;          /* they are in libvirt 12.1's JSON file instead */
 	bool is_tpm_1_2;
 };
 

@@ -191,6 +191,13 @@ refused_console() { # WORDS ARGUMENT...
 	has "$(definition)" 'machine="pc-i440fx-'
 }
 
+@test "a VM whose UEFI variables are in a varstore is refused" {
+	make_disks
+	MACHINE=q35 domain old "$(drive disk1.raw vda)" |
+		sed "s|</os>|<loader type='rom'>/usr/share/ovmf/OVMF.fd</loader><varstore path='/srv/old.json'/>&|" >old.xml
+	refused "<varstore>" add shop --import=old.xml
+}
+
 # bats test_tags=night
 @test "a libvirt definition is imported with its disks and variables, also from another directory and a second time" {
 	make_disks

@@ -64,7 +64,7 @@ bool guest_read_firmware(const xmlNode *domain, struct domain_firmware *ret)
 
 	*ret = (struct domain_firmware){ .has_variables = false };
 	return domain_firmware_parse(text, strlen(text), ret) == 0 &&
-	       (ret->has_variables || *ret->tpm);
+	       (ret->has_variables || ret->has_varstore || *ret->tpm);
 }
 
 enum exit_code guest_check_firmware(const char *name, const struct domain_firmware *firmware)
@@ -72,6 +72,11 @@ enum exit_code guest_check_firmware(const char *name, const struct domain_firmwa
 	if (firmware->variables_are_no_file)
 		return cli_error(0, "copy them to a file, and name that in <nvram> with virsh edit",
 			"the UEFI variables of '%s' cannot be replicated, because they are not in a file",
+			name);
+	if (firmware->has_varstore)
+		return cli_error(0,
+			"give it a <loader type='pflash'> and an <nvram> with virsh edit",
+			"the UEFI variables of '%s' cannot be replicated, because they are in a <varstore>",
 			name);
 	if (firmware->kind == DOMAIN_TPM_FILE)
 		return cli_error(0, "give it a <source type='dir'> with virsh edit",
