@@ -84,7 +84,10 @@ int plan_find_node(const struct cluster_state *cluster, const char *name)
 	return -1;
 }
 
-/* Each Pacemaker knows the old name, but from 3.0.2 on the new name overrides it. */
+/*
+ * From Pacemaker 3.0.2 on the new name overrides the old one. The old one is written all the same,
+ * because a node with 3.0.0 can join such a cluster, and knows no other.
+ */
 struct commands plan_set_fencing(const xmlDoc *cib, bool is_enabled)
 {
 	const char *old = "stonith-enabled", *value = is_enabled ? "true" : "false";
