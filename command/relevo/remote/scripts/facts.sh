@@ -10,7 +10,8 @@ relevo_addresses() (
 # Succeeds in Xen's dom0. A guest of Xen has /proc/xen too, and may run KVM. xl answers only in dom0,
 # also where /proc/xen is not mounted.
 relevo_is_xen_host() (
-	grep -qs control_d /proc/xen/capabilities || timeout 20 xl info >/dev/null 2>&1 </dev/null
+	[ -e /proc/xen ] && grep -qs control_d /proc/xen/capabilities && exit
+	command -v xl >/dev/null && timeout 20 xl info >/dev/null 2>&1 </dev/null
 )
 
 # Prints libvirt's URI for this host's hypervisor.
@@ -107,25 +108,28 @@ relevo_guest_facts() (
 	relevo_seed_owner "/var/lib/libvirt/images/$domain-seed.iso"
 	relevo_part bridges
 	ls -d /sys/class/net/*/bridge 2>/dev/null || :
+	relevo_part running
+	code=0
+	timeout 20 virsh -c "$uri" dumpxml "$domain" 2>/dev/null || code=$?
+	# Most hosts do not know the domain, and virsh then exits with 1.
 	relevo_part job
-	timeout 20 virsh -c "$uri" domjobinfo "$domain" 2>/dev/null || :
+	[ $code = 1 ] || timeout 20 virsh -c "$uri" domjobinfo "$domain" 2>/dev/null || :
 	relevo_part disks
-	case $uri in
-	xen*) relevo_xen_disk_sizes "$uri" "$domain" ;;
+	case $code:$uri in
+	*:xen*) relevo_xen_disk_sizes "$uri" "$domain" ;;
+	1:*) ;;
 	*) timeout 20 virsh -c "$uri" domblkinfo "$domain" --all ;;
 	esac 2>/dev/null || :
-	relevo_part running
-	timeout 20 virsh -c "$uri" dumpxml "$domain" 2>/dev/null || :
 	relevo_part defined
 	timeout 20 virsh -c "$uri" list --all --name --persistent 2>/dev/null || :
 	for file in "$@" /etc/libvirt/qemu/*.xml /etc/libvirt/libxl/*.xml; do
 		relevo_part other "$file"
-		cat "$file" 2>/dev/null || :
+		[ ! -e "$file" ] || cat "$file" 2>/dev/null || :
 	done
 	# A VM that runs need not be defined, or may have been given more disks since it was.
 	for file in /run/libvirt/libxl/*.xml /run/libvirt/qemu/*.xml; do
 		relevo_part domain "$file"
-		sed -n '/^ *<domain /,/^ *<\/domain>/p' "$file" 2>/dev/null || :
+		[ ! -e "$file" ] || sed -n '/^ *<domain /,/^ *<\/domain>/p' "$file" 2>/dev/null || :
 	done
 	relevo_xl_definitions
 	drbdadm dump-xml 2>/dev/null | sed -n 's/.*conf-file-line="\([^:]*\):.*/\1/p' | sort -u |

@@ -9,8 +9,9 @@ relevo_probe_libvirt() (
 
 # URI: prints nothing if libvirt does not answer, which relevo_check_definition reports.
 relevo_domain_capabilities() (
+	virsh -c "$1" domcapabilities --machine q35 2>/dev/null && exit
 	virsh -c "$1" uri >/dev/null 2>&1 || exit 0
-	virsh -c "$1" domcapabilities --machine q35 2>/dev/null || virsh -c "$1" domcapabilities
+	virsh -c "$1" domcapabilities
 )
 
 # URI: prints the machine types of the host's emulators on one line.
@@ -32,9 +33,9 @@ relevo_check_definition() (
 	file=$(mktemp -p /run)
 	trap 'rm -f "$file" "$file.old"' EXIT
 	awk -v file="$file" '$0 == "<!-- before -->" { file = file ".old"; next } { print >file }'
-	virsh -c "$1" uri >/dev/null 2>&1 || relevo_unchecked 'libvirt does not answer (systemctl status libvirtd)'
 	case $1 in xen*) format=xen-xl ;; *) format=qemu-argv ;; esac
 	reason=$(relevo_quietly virsh -c "$1" domxml-to-native $format "$file" 2>&1) && exit
+	virsh -c "$1" uri >/dev/null 2>&1 || relevo_unchecked 'libvirt does not answer (systemctl status libvirtd)'
 	[ ! -s "$file.old" ] || virsh -c "$1" domxml-to-native $format "$file.old" >/dev/null 2>&1 || exit 0
 	relevo_fail "$reason"
 )
