@@ -10,8 +10,18 @@ unset CIB_file CIB_shadow
 
 package=$1
 case $package in
-relevo) agents='vip balancer mirror domain fence_domain fence_ring fence_ipmi fence_pill' ;;
-*) agents='mirror domain fence_domain fence_ring' ;;
+relevo | relevo-agents)
+	has_agents=true
+	agents='vip balancer mirror domain fence_domain fence_ring fence_ipmi fence_pill'
+	;;
+*)
+	has_agents=false
+	agents='fence_domain fence_ring'
+	# A quorum node has no hypervisor, and so runs no VM.
+	for program in libvirtd virtqemud virtxend xl; do
+		! command -v $program >/dev/null || agents='mirror domain fence_domain fence_ring'
+	done
+	;;
 esac
 
 refuse() { # REASON REMEDY
@@ -24,9 +34,9 @@ is_running() { # NAME, of at most 15 characters
 	grep -lsxF "$1" /proc/[0-9]*/comm | sed 's|comm$|ns/pid|' | xargs -r readlink | grep -qxF "$(readlink /proc/self/ns/pid)"
 }
 
-# A file refers to a program of the package relevo if a line matches outside of a comment.
+# A file refers to a program beside the agents if a line matches outside of a comment.
 check_files() { # REMEDY PATTERN FILE...
-	[ "$package" = relevo ] || return 0
+	$has_agents || return 0
 	remedy=$1 pattern=$2
 	shift 2
 	file=$(grep -lsE "^[^#]*($pattern)" "$@" | head -n 1)
@@ -39,7 +49,6 @@ check_handlers() { # REMEDY
 		/etc/corosync/corosync.conf
 }
 
-# Pacemaker leaves an unmanaged resource running when it stops.
 check_pacemaker() { # SERVICE
 	remedy="let the cluster manage all resources, then run: systemctl stop $1"
 	for agent in $agents; do
@@ -71,12 +80,30 @@ check_heartbeat() {
 	check_handlers "$remedy"
 }
 
+# Pacemaker leaves an unmanaged VM running when it stops. Without the agent it would not find that VM at
+# its next start, and would start it a second time elsewhere.
+check_vms() {
+	for state in /run/relevo/domain-*; do
+		[ -f "$state" ] || continue
+		name=$(sed -n 's/^name=//p' "$state") uuid=$(sed -n 's/^uuid=//p' "$state")
+		if grep -q '^xen=' "$state"; then
+			timeout 20 xl domid "$name" >/dev/null 2>&1 || continue
+		else
+			# The pattern comes from a pipe, or grep would find its own arguments.
+			[ -n "$uuid" ] && echo "$uuid" | grep -qszxFf - /proc/[0-9]*/cmdline || continue
+		fi
+		refuse "the cluster's VM '$name' still runs here" 'move it to another host, or shut it down'
+	done
+}
+
 if is_running pacemaker-execd; then
 	check_pacemaker pacemaker
 elif is_running pacemaker-remot; then
 	check_pacemaker pacemaker_remote
 elif is_running heartbeat; then
 	check_heartbeat
+else
+	check_vms
 fi
 # Without its program, sbd would keep the cluster from starting at the next boot.
 check_files 'first end watchdog fencing: see "Uninstall" in docs/platforms.md' watchdog-device \

@@ -47,6 +47,8 @@ refuses() { # PACKAGE AGENT
 	add_resource web "class='ocf' provider='relevo' type='domain'"
 	refuses relevo-libvirt domain
 	refuses relevo-ringd domain
+	refuses relevo-agents vip
+	lab run a unshare -m sh -ec "mount --bind /dev/null /usr/sbin/libvirtd; exec $CHECK relevo-libvirt"
 }
 
 @test "a host whose Pacemaker does not answer refuses, and one without Pacemaker does not" {
@@ -63,9 +65,17 @@ refuses() { # PACKAGE AGENT
 	[[ $output == *"first end watchdog fencing"* ]] || fail "$output"
 }
 
+@test "a host without Pacemaker refuses while a VM of the cluster still runs on it" {
+	local uuid=5c1f3e9a-6a4b-4f0e-9a52-0d5d8c1a7b01
+	lab run client sh -ec "mkdir -p /run/relevo; printf 'relevo-state 1\nname=web\nuuid=$uuid\n' >/run/relevo/domain-web"
+	run -1 lab run client sh -c "$CHECK relevo-libvirt; exit" -uuid $uuid
+	[[ $output == *"'web' still runs here"* ]] || fail "$output"
+	lab run client $CHECK relevo-libvirt
+}
+
 @test "the check knows each agent of the package" {
 	local source
 	for source in "$TESTS"/../{agents,fence}/*.c; do
-		grep -E "^relevo\) agents=.*\b$(basename "$source" .c)\b" "$TESTS/../lib/scripts/check-removal.sh"
+		grep -E "\b$(basename "$source" .c)\b" <(grep -m1 '^.agents=' "$TESTS/../lib/scripts/check-removal.sh")
 	done
 }
