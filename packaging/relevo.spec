@@ -57,9 +57,28 @@ and failover tests, a DRBD fence-peer handler, and resource and fence agents
 for Pacemaker or Heartbeat. The agents are drop-in replacements for IPaddr2,
 VirtualDomain, ocf:linbit:drbd, fence_ipmilan and others.
 
+%package agents
+Summary: High availability for virtual machines: agents only
+Conflicts: relevo
+Recommends: pacemaker
+Suggests: drbd-utils
+Suggests: haproxy
+Suggests: relevo-libvirt = %{version}-%{release}
+Suggests: relevo-ringd = %{version}-%{release}
+Suggests: sbd
+%{?systemd_requires}
+
+%description agents
+relevo provides high availability for KVM and Xen virtual machines with
+Pacemaker and DRBD.
+
+This package contains the resource agents, the fence agents and the DRBD
+fence-peer handler, for a cluster that is configured by hand. It is an
+alternative to the package relevo, which also has the relevo command.
+
 %package libvirt
 Summary: High availability for virtual machines: libvirt support
-Requires: relevo = %{version}-%{release}
+Requires: (relevo = %{version}-%{release} or relevo-agents = %{version}-%{release})
 Recommends: lvm2
 Recommends: openssh-clients
 Recommends: qemu-img
@@ -102,8 +121,9 @@ make %{?_smp_mflags} programs %{places}
 %{?set_build_flags}
 export CFLAGS="${CFLAGS:-%{optflags}}" LDFLAGS="${LDFLAGS:-%{?build_ldflags}}"
 make install DESTDIR=%{buildroot} %{places}
+make install-agents DESTDIR=build/agents-only %{places}
 # For Debian's initramfs. dracut assembles only the arrays that the root file system needs.
-rm -r %{buildroot}%{_datadir}/initramfs-tools
+rm -r %{buildroot}%{_datadir}/initramfs-tools build/agents-only%{_datadir}/initramfs-tools
 mkdir examples
 cp -r $(cat packaging/debian/relevo.examples) examples
 rm -r docs/examples
@@ -111,10 +131,12 @@ rm -r docs/examples
 while read -r page link; do
 	ln -s "$(basename "$page")" "docs/$(basename "$link")"
 done <packaging/debian/relevo.links
+# The manual's pages are compressed later.
+list_files() { packaging/files "$1" "$2" %{_libexecdir}/relevo | sed 's|^|/|; s|^%{_mandir}/.*|&*|'; }
 for package in relevo relevo-libvirt relevo-ringd; do
-	# The manual's pages are compressed later.
-	packaging/files %{buildroot} $package %{_libexecdir}/relevo | sed 's|^|/|; s|^%{_mandir}/.*|&*|' >$package.files
+	list_files %{buildroot} $package >$package.files
 done
+list_files build/agents-only relevo >relevo-agents.files
 
 %check
 %if %{with check}
@@ -133,6 +155,17 @@ make %{?_smp_mflags} check-unprivileged %{places}
 
 %postun
 %{?systemd_postun_with_restart:%systemd_postun_with_restart relevo-metrics.socket relevo-quorumd.service relevo-tiebreak.service}
+
+%post agents
+%{?systemd_post:%systemd_post relevo-quorumd.service relevo-tiebreak.service}
+%{_libexecdir}/relevo/watchdog-host upgrade || :
+
+%preun agents
+%{check_removal} relevo-agents || exit 1
+%{?systemd_preun:%systemd_preun relevo-quorumd.service relevo-tiebreak.service}
+
+%postun agents
+%{?systemd_postun_with_restart:%systemd_postun_with_restart relevo-quorumd.service relevo-tiebreak.service}
 
 %preun libvirt
 %{check_removal} relevo-libvirt || exit 1
@@ -153,6 +186,14 @@ make %{?_smp_mflags} check-unprivileged %{places}
 %dir %{_prefix}/lib/ocf/resource.d/relevo
 %dir %{_libexecdir}/relevo
 %dir %{_datadir}/relevo
+%dir %{_unitdir}/pacemaker.service.d
+%dir %{_unitdir}/pacemaker_remote.service.d
+
+%files agents -f relevo-agents.files
+%license LICENSE
+%doc README.md CHANGES.md docs examples
+%dir %{_prefix}/lib/ocf/resource.d/relevo
+%dir %{_libexecdir}/relevo
 %dir %{_unitdir}/pacemaker.service.d
 %dir %{_unitdir}/pacemaker_remote.service.d
 

@@ -15,7 +15,7 @@ setup_file() {
 }
 
 teardown() {
-	dpkg --purge "${PACKAGES[@]}" >/dev/null 2>&1
+	dpkg --purge "${PACKAGES[@]}" relevo-agents >/dev/null 2>&1
 }
 
 # All files but what dpkg notes for itself.
@@ -46,6 +46,51 @@ files() {
 	diff <(cd "$HERE/build/stage" && find . -type f | sort) \
 		<(for deb in $(packages "$MADE/one"); do dpkg-deb --fsys-tarfile "$deb" | tar -t; done |
 			grep -v '/$\|/share/doc/' | sed '/\/man\//s/\.gz$//' | sort)
+}
+
+programs_of() { # DEB
+	dpkg-deb --fsys-tarfile "$1" | tar -t | grep -v '/$\|/share/doc/' | sort
+}
+
+@test "relevo-agents is relevo without the command, and serves relevo-libvirt too" {
+	diff <(programs_of "$(package relevo-agents "$MADE/one")") <(programs_of "$(package relevo "$MADE/one")" |
+		grep -vE '/(sbin|completions)/relevo$|/relevo\.8\.gz$|/share/relevo/|/relevo-(metrics|notify|verify)')
+	dpkg -i "$(package relevo-agents "$MADE/one")" "$(package relevo-libvirt "$MADE/one")"
+	$AGENTS/vip meta-data >/dev/null
+	[ -f /usr/share/doc/relevo-agents/docs/platforms.md ]
+	run -1 dpkg -i "$(package relevo "$MADE/one")"
+	ln -sf /bin/false /usr/libexec/relevo/check-removal
+	run -1 dpkg --force-depends --purge relevo-agents
+	ln -sf /bin/true /usr/libexec/relevo/check-removal
+}
+
+@test "the purge of a replaced package leaves the state and the enabled units to the one that has its place" {
+	local pair
+	for pair in relevo:relevo-agents relevo-agents:relevo; do
+		dpkg -i "$(package "${pair%:*}" "$MADE/one")"
+		systemctl --root=/ enable relevo-quorumd.service
+		dpkg --remove "${pair%:*}"
+		dpkg -i "$(package "${pair#*:}" "$MADE/one")"
+		mkdir -p /run/relevo
+		dpkg --purge "${pair%:*}"
+		[ -d /run/relevo ]
+		systemctl --root=/ is-enabled relevo-quorumd.service
+		dpkg --purge "${pair#*:}"
+		[ ! -e /run/relevo ]
+	done
+}
+
+@test "relevo-agents is not installed over the remains of a relevo that does not know it" {
+	cd "$BATS_TEST_TMPDIR"
+	dpkg-deb -R "$(package relevo "$MADE/one")" old
+	sed -i "s/$VERSION/0.32.3/" old/DEBIAN/control
+	dpkg-deb -Znone -b old old.deb
+	dpkg -i old.deb
+	dpkg --remove relevo
+	run -1 dpkg -i "$(package relevo-agents "$MADE/one")"
+	[[ $output == *"dpkg --purge relevo"* ]] || fail "$output"
+	dpkg --purge relevo
+	dpkg -i "$(package relevo-agents "$MADE/one")"
 }
 
 @test "the manual's pages and pictures have the names by which they lead to each other" {
@@ -172,7 +217,8 @@ act() { # AGENT ACTION
 }
 
 @test "lintian has no error and no warning, and all programs are hardened" {
-	lintian --allow-root --fail-on none --display-info "$MADE"/one/deb/*.changes >"$BATS_TEST_TMPDIR/said"
+	cp "$MADE"/one/deb/{relevo*,agents/*} "$BATS_TEST_TMPDIR"
+	lintian --allow-root --fail-on none --display-info "$BATS_TEST_TMPDIR"/*.changes >"$BATS_TEST_TMPDIR/said"
 	run grep -E '^[EW]:|hardening-no' "$BATS_TEST_TMPDIR/said"
 	[ -z "$output" ] || fail "$output"
 }
@@ -181,7 +227,7 @@ act() { # AGENT ACTION
 	make_packages "$MADE/else where/two"
 	run -1 grep '^units as user' "$MADE/else where/two/deb/log" # nocheck
 	cmp "$MADE/one/relevo-$VERSION.tar.xz" "$MADE/else where/two/relevo-$VERSION.tar.xz"
-	for name in "${PACKAGES[@]}"; do
+	for name in "${PACKAGES[@]}" relevo-agents; do
 		cmp "$(package "$name" "$MADE/one")" "$(package "$name" "$MADE/else where/two")"
 	done
 }
@@ -208,13 +254,15 @@ write_old_compiler() { # FILE
 	rpmspec --parse --define 'systemd_preun() stops %*' "$HERE/packaging/relevo.spec" |
 		sed -En 's/.*check-removal [a-z-]+ \|\| exit 1$/checks/; /^(%preun|checks|stops)/p' |
 		diff - <(printf '%s\n' %preun checks 'stops relevo-metrics.socket relevo-quorumd.service relevo-tiebreak.service relevo-notify.timer relevo-verify.timer' \
+			'%preun agents' checks 'stops relevo-quorumd.service relevo-tiebreak.service' \
 			'%preun libvirt' checks '%preun ringd' checks 'stops ringd.service')
 	diff <(sed -n 's/^PKGS := //p' "$HERE/Makefile" | tr ' ' '\n' | sort) \
 		<(rpmspec -q --buildrequires "$HERE/packaging/relevo.spec" | sed -n 's/^pkgconfig(\(.*\))$/\1/p' | sort)
 	write_old_compiler "$BATS_TEST_TMPDIR/cc"
 	CC=$BATS_TEST_TMPDIR/cc "$HERE/packaging/rpm" "$MADE/one/relevo-$VERSION.tar.xz" "$MADE/rpm" --nodeps \
 		--define '_libexecdir /usr/lib'
-	for name in "${PACKAGES[@]}"; do
+	mv "$MADE"/rpm/agents/*.rpm "$MADE/rpm"
+	for name in "${PACKAGES[@]}" relevo-agents; do
 		diff <(dpkg-deb --fsys-tarfile "$(package "$name" "$MADE/one")" | tar -t | sed 's|^\.||' |
 			grep -v '/$\|/share/doc/\|/initramfs-tools/' | sed 's/\.gz$//; s|/libexec/|/lib/|' | sort) \
 			<(rpm -qp --qf '[%{FILEMODES:perms} %{FILENAMES}\n]' "$MADE/rpm/$name-$VERSION"-*.rpm |

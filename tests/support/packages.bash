@@ -22,7 +22,9 @@ make_released_packages() { # COMMIT FOLDER
 }
 
 package() { # NAME FOLDER
-	echo "$2/deb/$1_${VERSION}_$(dpkg --print-architecture).deb"
+	local folder=$2/deb
+	[ "$1" != relevo-agents ] || folder+=/agents
+	echo "$folder/$1_${VERSION}_$(dpkg --print-architecture).deb"
 }
 
 packages() { # FOLDER
