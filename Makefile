@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # relevo: finds the programs, builds everything under build/, tests, demo, install.
 
-VERSION := 0.32.3
+VERSION := 0.33.0
 B       ?= build
 PREFIX  ?= /usr
 DESTDIR ?=
@@ -35,11 +35,15 @@ by_hand := $(filter command environment,$(origin LDLIBS))
 
 override CFLAGS  += -std=gnu11 -D_GNU_SOURCE -iquote lib -iquote . -iquote command/relevo -iquote $(B)/texts -MMD -MP $(WARN)
 # An agent of others may still name a header without its room: "agent.h" for "ocf/agent.h".
-override CFLAGS  += $(addprefix -idirafter ,$(sort $(dir $(wildcard lib/*/*.h))))
+rooms := $(sort $(dir $(wildcard lib/*/*.h)))
+override CFLAGS  += $(addprefix -idirafter ,$(rooms))
 override CFLAGS  += -DRELEVO_VERSION='"$(VERSION)"' -DRELEVO_LIBEXEC='"$(libexec)"' -DRELEVO_SBIN='"$(sbin)"'
-override CFLAGS  += $(shell pkg-config --cflags $(PKGS) 2>/dev/null)
+# Asked once: make expands an exported CFLAGS again for each recipe.
+pkg_cflags := $(shell pkg-config --cflags $(PKGS) 2>/dev/null)
+pkg_libs   := $(shell pkg-config --libs $(PKGS) 2>/dev/null)
+override CFLAGS  += $(pkg_cflags)
 override LDFLAGS += -Wl,--as-needed
-override LDLIBS  += $(shell pkg-config --libs $(PKGS) 2>/dev/null)
+override LDLIBS  += $(pkg_libs)
 
 agents  := $(patsubst agents/%.c,$(B)/agents/%,$(wildcard agents/*.c))
 helpers := $(patsubst lib/helpers/helper_%.c,$(B)/helpers/%,$(wildcard lib/helpers/helper_*.c))
@@ -160,15 +164,14 @@ nowhere := '-fdebug-prefix-map=$(subst ','\'',$(CURDIR))=.'
 
 # A model checker: unoptimized and instrumented, it would take a minute. The code that it tests keeps all sanitizers.
 ifneq ($(findstring fuzzer-no-link,$(CFLAGS)),)
-$(B)/obj/tests/unit/extra_vote.o: private override CFLAGS += -O2 -fno-sanitize=fuzzer-no-link,address
+$(B)/obj/tests/unit/extra_vote.o: private override CFLAGS += -O2 -fno-sanitize=all
 endif
 
 # What the compiler says stays beside the object: the tests want nothing of it.
 $(B)/obj/%.o: %.c $(B)/flags
-	@mkdir -p $(@D)
-	$(say)CC $<
-	$(quiet)$(CC) $(CPPFLAGS) $(CFLAGS) $(nowhere) -c -o $@ $< 2>$(@:.o=.said) || { cat $(@:.o=.said) >&2; exit 1; }
-	@cat $(@:.o=.said) >&2
+	$(say)CC $<; [ -d $(@D) ] || mkdir -p $(@D)
+	$(quiet)$(CC) $(CPPFLAGS) $(CFLAGS) $(nowhere) -c -o $@ $< 2>$(@:.o=.said); \
+		code=$$?; [ ! -s $(@:.o=.said) ] || cat $(@:.o=.said) >&2; exit $$code
 
 $(filter-out $(agent_objects),$(objects)) $(commands:$(B)/%=$(B)/obj/%.o): | $(texts)
 $(texts): $(B)/texts/%.h: %
