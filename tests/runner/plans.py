@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import shutil
+import subprocess
 
 import agent_tests
 import jobs
@@ -13,9 +14,11 @@ from shared_lab import SharedLab
 from suites import KINDS, RENAMED, Suite, all_suites
 
 FAST = ("contract", "contract-fence", "balancer", "domain", "vip")
-# The programs as this release's libraries and daemons meet them, and a cluster with a power cut.
-RELEASE = ("contract", "contract-fence", "vip", "balancer", "balancer-examples", "domain", "migrate",
-           "fence-domain", "fence-ipmi", "ringd", "domain-cluster")
+# Of the suites with a cluster, a release gets a power cut, Pacemaker's logs and its fencer.
+RELEASE_CLUSTERS = ("domain-cluster", "history", "fence-forecast")
+# The command needs Pacemaker 2.1, so an older release gets only these suites of the agents.
+BEFORE_PACEMAKER_2_1 = ("contract", "contract-fence", "vip", "balancer", "balancer-examples", "domain", "migrate",
+                        "fence-domain", "fence-ipmi", "ringd", "domain-cluster")
 
 
 class NoSuchTest(Exception):
@@ -38,9 +41,13 @@ def _named(names: tuple[str, ...]) -> list[Suite]:
     return [suites[name] for name in names]
 
 
-def _units(directory: str, built_by: Job) -> list[Job]:
-    return [jobs.units(f"units-{share + 1}", jobs.parts("unit")[share::SHARES], f"{directory}/units", built_by)
+def _unit_shares(program: str, names: list[str], built_by: Job) -> list[Job]:
+    return [jobs.units(f"{os.path.basename(program)}-{share + 1}", names[share::SHARES], program, built_by)
             for share in range(SHARES)]
+
+
+def _units(directory: str, built_by: Job) -> list[Job]:
+    return _unit_shares(f"{directory}/units", jobs.parts("unit"), built_by)
 
 
 def _short_fuzzing(built_by: Job) -> list[Job]:
@@ -67,8 +74,7 @@ def agents(names: list[str], text: str = "") -> list[Job]:
     """The agents and the fencing toolkit, without a file of command/. names: only these jobs."""
     units, program = agent_tests.units(), f"{GCC}/agent-units"
     build = jobs.build("agent-units-build", GCC, program, f"AGENT_UNITS={' '.join(units)}")
-    plan = [build, *(jobs.units(f"agent-units-{share + 1}", units[share::SHARES], program, build)
-                     for share in range(SHARES)),
+    plan = [build, *_unit_shares(program, units, build),
             *_suites(agent_tests.suites(), (agent_tests.COMMAND_TAG, "night"), text)]
     if not names:
         return plan
@@ -79,12 +85,23 @@ def agents(names: list[str], text: str = "") -> list[Job]:
     return [known[name] for name in dict.fromkeys([*(need for name in names for need in known[name].needs), *names])]
 
 
+def _release_suites() -> list[Suite]:
+    """Each suite of make check that runs in a node of namespaces, and so meets the release's own programs."""
+    said = subprocess.run(["pacemakerd", "--version"], capture_output=True, text=True, check=True,
+                          env={"PATH": "/usr/sbin:/usr/bin"}).stdout
+    if said.startswith("Pacemaker 2.0."):
+        print("run: the command and the handler are not tested, because Pacemaker is older than 2.1", flush=True)
+        return _named(BEFORE_PACEMAKER_2_1)
+    return [item for item in all_suites().values()
+            if item.name in RELEASE_CLUSTERS or (item.node == "ns" and not item.mark("night"))]
+
+
 def release() -> list[Job]:
     """Of the distribution that this runs in; the sanitizers and the rest are alike everywhere."""
     # `make deps` installs swtpm wherever it is a package; Debian 11 has none, and so no TPM for guests.
-    without = () if shutil.which("swtpm") else ("tpm",)
+    without = ("night",) if shutil.which("swtpm") else ("night", "tpm")
     build = _gcc_build()
-    return [build, jobs.compiler_warnings(), *_units(GCC, build), *_suites(_named(RELEASE), without)]
+    return [build, jobs.compiler_warnings(), *_units(GCC, build), *_suites(_release_suites(), without)]
 
 
 def standard() -> list[Job]:
