@@ -3,19 +3,17 @@
 """lab: test hosts on one machine, as a command. `lab --help` says what it can do; lab.py is the
 same for Python."""
 import argparse
+import importlib
 import os
 import sys
 from pathlib import Path
 
 import clean
-import once
-import once_uml
-import once_xen
 import waits
 from environment import CLEAN
 from lab import TOOLS, Lab, LabError, need_installed
 
-ONCE = {"ns": once, "uml": once_uml, "xen": once_xen}
+ONCE = {"ns": "once", "uml": "once_uml", "xen": "once_xen"}  # modules
 USAGE, FAILURE = 2, 1
 
 
@@ -188,7 +186,7 @@ def run_once(options, *command):
     layers.append(TOOLS)
     if (lab.stage / "usr").is_dir():
         layers.append(lab.stage / "usr")
-    kind = ONCE[lab.config["kind"]]
+    kind = importlib.import_module(ONCE[lab.config["kind"]])
     need_installed(kind.missing())
     sys.exit(kind.run(given.command, lab.config["network"], [str(layer) for layer in layers]))
 

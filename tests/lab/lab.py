@@ -14,8 +14,6 @@ import subprocess
 import time
 from pathlib import Path
 
-import booted
-import emulator
 import evidence
 import heartbeat
 import hypervisor
@@ -23,9 +21,7 @@ import link_faults
 import online
 import power
 import ssh
-import uml
 import wire
-import xen
 from environment import CLEAN, lacking
 
 HERE = Path(__file__).resolve().parent
@@ -186,6 +182,7 @@ class Lab:
 
     @staticmethod
     def _check_booted(config):
+        import booted  # here, like the other kinds, because most calls of the lab need none of them
         if config["release"] not in booted.RELEASES:
             raise LabError(f"there are no hosts with Debian {config['release']} (--release 12, 13)", 2)
         if config["cluster"] or config["ssh"] or config["volumes"]:
@@ -259,7 +256,7 @@ class Lab:
         shutil.copy(compiled(HERE / "fence_lab.c"), self.path / "usr/sbin/fence_lab")
         self._lay_out_disks()
         if self.config["kind"] == "booted":
-            booted.create_disks(self.config, self.path / "disk")
+            self.kind.create_disks(self.config, self.path / "disk")
         self._lay_out_ways()
         self.config["layers"] = [str(self.path / "usr"), str(self.stage / "usr")]
         if self.config["ssh"]:
@@ -285,6 +282,7 @@ class Lab:
             (self.path / "disk" / ".shared").mkdir(parents=True)
             with open(self.path / "disk" / ".shared" / "0", "wb") as disk:
                 disk.truncate(self.config["shared_mib"] << 20)
+        import emulator
         has_system_disk = self.config["kind"] == "xen" and emulator.choose_model(self.config) == emulator.FULL
         if not self.config["disks"] and not has_system_disk:
             return
@@ -293,7 +291,7 @@ class Lab:
             folder = self.path / "disk" / node
             folder.mkdir(parents=True)
             if has_system_disk:
-                xen.create_system_disk(folder)
+                self.kind.create_system_disk(folder)
             for number in range(self.config["disks"]):
                 with open(folder / str(number), "wb") as disk:
                     disk.truncate(self.config["disk_mib"] << 20)

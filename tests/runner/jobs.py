@@ -2,11 +2,13 @@
 """jobs: what can be run side by side: builds, suites, units, fuzz targets."""
 from __future__ import annotations
 
+import contextlib
 import os
 import re
 from functools import partial
 from pathlib import Path
 
+import cib_cache
 import command
 import style
 from results import BEHAVIOUR, FUZZ, NOT_RUN, PLATFORM, SIMULATION, STATIC, UNIT, Case, cases_of, part_cases
@@ -20,7 +22,8 @@ LONGEST = ("balancer", "relevo-hosts", "relevo-join", "network-short", "domain",
            "fence-domain", "vip-wire", "fence-ipmi", "import-input", "relevo-backup", "domain-xen-smoke", "examples",
            "fence-peer", "verify-repair", "domain-firmware", "waits", "runner-results", "mirror-tools",
            "relevo-guest", "recover-choice", "relevo-cluster", "quorumd", "relevo-doctor-cluster", "fence-peer-ring")
-PLATFORMS = ("debian-11", "debian-12", "debian-13", "debian-testing")
+PLATFORMS = ("debian-11", "debian-12", "debian-13", "debian-13-ahead", "debian-testing",
+             "debian-12-readme", "debian-13-readme")
 PLATFORM_MINUTES = 180
 GCC, SANITIZED = "build", "build/sanitized"
 # One build for the sanitizers and for the fuzzer's eyes. What runs for hours is worth an optimizer's time.
@@ -52,7 +55,7 @@ for PART; do
 	export PART
 	echo "== begins $PART"
 	mkdir -p "$corpus/$PART"
-	timeout 300 "$program" $length -timeout=20 -artifact_prefix="$corpus/$PART." "$corpus/$PART" 2>&1
+	timeout 300 "$program" $length -timeout=20 -print_funcs=0 -artifact_prefix="$corpus/$PART." "$corpus/$PART" 2>&1
 	code=$?
 	echo
 	echo "== ends $code"
@@ -131,15 +134,20 @@ def _weight(item: Suite) -> int:
 
 def _bats(item: Suite, directory: str, options: list[str], evidence: Path, **variables: str) -> list[Case]:
     words: list[command.Word] = ["bats", "--tap", "--timing", "--print-output-on-failure", *options, item.path]
-    if item.node:
-        words = in_node(directory, *words, kind=item.node)
+    with contextlib.ExitStack() as stack:
+        if item.node == "ns":
+            words = ["--overlay", stack.enter_context(cib_cache.layer()), *words]
+        return _run_bats(item, in_node(directory, *words, kind=item.node) if item.node else words, evidence, variables)
+
+
+def _run_bats(item: Suite, words: list[command.Word], evidence: Path, variables: dict[str, str]) -> list[Case]:
     if item.kind in ("uml", "xen", "booted") and not item.mark("light"):  # they need the CPU to keep their time
         words = ["nice", "-n", "-5", *words]
     if item.release:
         variables["RELEASE"] = item.release
     minutes = max(int(item.mark("minutes") or command.LONGEST_MINUTES), int(os.environ.get("SOAK_MINUTES", 0)))
     outcome = command.run(item.name, words, True, minutes, evidence, **variables)
-    if "--filter" in options and outcome.output == "1..0\n":
+    if "--filter" in words and outcome.output == "1..0\n":
         return [Case(item.name, "", NOT_RUN, output="no test's name contains the text of FILTER")]
     return cases_of(outcome)
 

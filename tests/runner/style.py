@@ -74,7 +74,8 @@ def begins(name: str, size: int = 200) -> str:
 def results(lints_all: bool) -> Iterator[tuple[str, str]]:
     """Name and complaint, empty if there is none, of each check."""
     files = tracked()
-    yield from linters.results(ROOT, files if lints_all else linters.changed_files(ROOT, files))
+    linted = files if lints_all else linters.changed_files(ROOT, files)
+    yield from linters.results(ROOT, linted)
     yield "sizes", "\n".join(sizes())
     yield "rooms", "\n".join(house.complaints(ROOT))
     sources = [str(path.relative_to(ROOT)) for path in c_files(*SOURCES) if path.suffix == ".c"]
@@ -85,6 +86,9 @@ def results(lints_all: bool) -> Iterator[tuple[str, str]]:
     yield "functions of remote scripts", "\n".join(shell_scripts.function_complaints(ROOT))
     yield "shell programs in C strings", "\n".join(shell_scripts.programs_in_strings(ROOT))
     suite_files = [name for name in files if name.startswith("tests/") and name.endswith(suite_rules.SUFFIXES)]
+    # A changed helper can give a finding in any suite that loads it.
+    if not any(name.startswith("tests/runner/") or name.endswith(".bash") for name in linted):
+        suite_files = [name for name in suite_files if name in linted]
     yield "assertions and kills in suites", "\n".join(suite_rules.complaints(ROOT, suite_files))
     yield "phrases that tests expect to be absent", "\n".join(absent_phrases.complaints(ROOT, files))
     yield "shellcheck's exemptions", "\n".join(shell_lint.EXEMPTIONS.complaints(ROOT))

@@ -2,6 +2,7 @@
 # node: what bats files share, most of them run in a throw-away node (lab once).
 bats_require_minimum_version 1.5.0
 load "${BASH_SOURCE[0]%/*}/paths.bash"
+load "${BASH_SOURCE[0]%/*}/tracing.bash"
 
 AGENTS=/usr/lib/ocf/resource.d/relevo
 # The same agents, called with the environment that Pacemaker gives to each action (pacemaker.bash).

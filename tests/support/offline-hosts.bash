@@ -6,7 +6,7 @@ load "${BASH_SOURCE[0]%/*}/node.bash"
 
 stand_in() { # NAME BODY
 	printf '#!/bin/sh\n%s\n' "$2" >"$WORK/bin/$1"
-	chmod +x "$WORK/bin/$1"
+	[ -x "$WORK/bin/$1" ] || chmod +x "$WORK/bin/$1"
 }
 
 setup_file() {
@@ -40,8 +40,8 @@ setup() {
 	stand_in crm_node 'uname -n'
 	stand_in attrd_updater 'exit 78' # there is no such attribute
 	stand_in crm_resource 'case $* in *--locate*) [ -e stopped ] || echo "resource is running on: kvm-01" ;; esac'
-	stand_in lvs "cat $WORK/volumes-\$(uname -n) 2>/dev/null || :"
-	stand_in vgs 'echo "vg|$(uname -n)|4398046511104|4194304"'
+	stand_in lvs "read -r host </proc/sys/kernel/hostname; [ ! -e $WORK/volumes-\$host ] || exec cat $WORK/volumes-\$host"
+	stand_in vgs 'read -r host </proc/sys/kernel/hostname; echo "vg|$host|4398046511104|4194304"'
 	stand_in stat 'case $1 in -f) echo nfs ;; *) exec /usr/bin/stat "$@" ;; esac'
 	stand_in scp :
 	stand_in sync :
