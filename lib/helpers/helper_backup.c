@@ -129,6 +129,8 @@ static int copy_firmware(const struct domain_firmware *firmware, const char *fol
 	int r = 0;
 
 	*ret_what = "UEFI variables";
+	if (firmware->has_varstore)
+		add(list, "rest=%s in <varstore>", *ret_what);
 	if (*firmware->variables)
 		r = copy_state(firmware->variables, folder, "nvram", *ret_what, list);
 	for (int i = 0; r == 0 && domain_firmware_tpm_file(firmware, i, &name, path); i++) {

@@ -50,6 +50,8 @@ static const char *check_domain(
 		return "its TPM has a <source> of type file, whose changes cannot be watched";
 	if (definition->firmware.variables_are_no_file)
 		return "its <nvram> is not a file";
+	if (definition->firmware.has_varstore)
+		return "its UEFI variables are in a <varstore>, which cannot be replicated";
 	return NULL;
 }
 

@@ -71,7 +71,7 @@ static int inspect_guest(const xmlNode *primitive)
 	if (firmware.has_variables && !firmware.variables_are_no_file &&
 		is_local(primitive, *firmware.variables ? firmware.variables : DOMAIN_NVRAM_FOLDER))
 		found |= LOCAL_FIRMWARE_VARIABLES;
-	if (firmware.has_varstore && is_local(primitive, DOMAIN_NVRAM_FOLDER))
+	if (firmware.has_varstore)
 		found |= LOCAL_FIRMWARE_VARIABLES;
 	if (*firmware.tpm && is_local(primitive, firmware.tpm))
 		found |= LOCAL_FIRMWARE_TPM;

@@ -75,7 +75,7 @@ enum exit_code guest_check_firmware(const char *name, const struct domain_firmwa
 			name);
 	if (firmware->has_varstore)
 		return cli_error(0,
-			"give it a <loader type='pflash'> and an <nvram> with virsh edit",
+			"with virsh edit, replace <varstore> and <loader> by a pflash loader, which resets the variables",
 			"the UEFI variables of '%s' cannot be replicated, because they are in a <varstore>",
 			name);
 	if (firmware->kind == DOMAIN_TPM_FILE)

@@ -330,6 +330,8 @@ static enum exit_code add_firmware_store(struct add *add, const xmlNode *domain)
 
 	if (!guest_read_firmware(domain, &firmware))
 		return EXIT_OK;
+	if (firmware.has_varstore) /* also that of the model of --like */
+		return guest_check_firmware(add->name, &firmware);
 	add->variables = guest_variables_file(domain);
 	user = add->variables ? find_variables_user(add) : NULL;
 	if (user)

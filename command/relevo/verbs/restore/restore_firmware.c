@@ -184,7 +184,7 @@ enum exit_code restore_write_firmware(const struct restore *restore)
 		}
 		*(file.is_tpm ? &tpm : &variables) = true;
 	}
-	if (!variables && firmware->has_variables)
+	if (!variables && (firmware->has_variables || firmware->has_varstore))
 		cli_report(restore->guest.name, "the backup has no UEFI variables");
 	if (!tpm && *firmware->tpm)
 		cli_report(restore->guest.name, "the backup has no TPM");
