@@ -151,7 +151,10 @@ make %{?_smp_mflags} check-unprivileged %{places}
 
 %preun
 %{check_removal} relevo || exit 1
-%{?systemd_preun:%systemd_preun relevo-metrics.socket relevo-quorumd.service relevo-tiebreak.service relevo-notify.timer relevo-verify.timer}
+%{?systemd_preun:%systemd_preun relevo-metrics.socket relevo-notify.timer relevo-verify.timer}
+# In a swap, the other package is installed first, and these units are now its own.
+[ ! -d %{_datadir}/licenses/relevo-agents ] || exit 0
+%{?systemd_preun:%systemd_preun relevo-quorumd.service relevo-tiebreak.service}
 
 %postun
 %{?systemd_postun_with_restart:%systemd_postun_with_restart relevo-metrics.socket relevo-quorumd.service relevo-tiebreak.service}
@@ -162,6 +165,7 @@ make %{?_smp_mflags} check-unprivileged %{places}
 
 %preun agents
 %{check_removal} relevo-agents || exit 1
+[ ! -e %{_sbindir}/relevo ] || exit 0
 %{?systemd_preun:%systemd_preun relevo-quorumd.service relevo-tiebreak.service}
 
 %postun agents

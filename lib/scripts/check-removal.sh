@@ -8,6 +8,14 @@ set -eu
 export PATH="$PATH:/usr/sbin:/usr/bin:/sbin:/bin" LC_ALL=C
 unset CIB_file CIB_shadow
 
+# False on a quorum node without a hypervisor.
+may_run_vms() {
+	for program in libvirtd virtqemud virtxend xl; do
+		! command -v $program >/dev/null || return 0
+	done
+	grep -qs '^name=' /run/relevo/domain-*
+}
+
 package=$1
 case $package in
 relevo | relevo-agents)
@@ -17,10 +25,7 @@ relevo | relevo-agents)
 *)
 	has_agents=false
 	agents='fence_domain fence_ring'
-	# A quorum node has no hypervisor, and so runs no VM.
-	for program in libvirtd virtqemud virtxend xl; do
-		! command -v $program >/dev/null || agents='mirror domain fence_domain fence_ring'
-	done
+	! may_run_vms || agents="mirror domain $agents"
 	;;
 esac
 
@@ -86,8 +91,10 @@ check_vms() {
 	for state in /run/relevo/domain-*; do
 		[ -f "$state" ] || continue
 		name=$(sed -n 's/^name=//p' "$state") uuid=$(sed -n 's/^uuid=//p' "$state")
-		if grep -q '^xen=' "$state"; then
-			timeout 20 xl domid "$name" >/dev/null 2>&1 || continue
+		xen=$(sed -n 's/^xen=//p' "$state")
+		if [ -n "$xen" ]; then
+			domains=$(timeout 20 xl list) || refuse "xl does not tell whether the cluster's VM '$name' runs" 'repair xl, or reboot'
+			echo "$domains" | grep -qE " $xen( +[^ ]+){4} *\$" || continue
 		else
 			# The pattern comes from a pipe, or grep would find its own arguments.
 			[ -n "$uuid" ] && echo "$uuid" | grep -qszxFf - /proc/[0-9]*/cmdline || continue

@@ -80,17 +80,18 @@ programs_of() { # DEB
 	done
 }
 
-@test "relevo-agents is not installed over the remains of a relevo that does not know it" {
+@test "relevo-agents replaces a relevo that does not know it, whose purge then deletes nothing" {
 	cd "$BATS_TEST_TMPDIR"
 	dpkg-deb -R "$(package relevo "$MADE/one")" old
-	sed -i "s/$VERSION/0.32.3/" old/DEBIAN/control
+	sed -i "s/$VERSION/0.31.4/" old/DEBIAN/control
+	git -C "$HERE" show bf47d82a:packaging/debian/relevo.postrm >old/DEBIAN/postrm
 	dpkg-deb -Znone -b old old.deb
 	dpkg -i old.deb
-	dpkg --remove relevo
-	run -1 dpkg -i "$(package relevo-agents "$MADE/one")"
-	[[ $output == *"dpkg --purge relevo"* ]] || fail "$output"
+	apt-get install -y --no-download --no-install-recommends "$(package relevo-agents "$MADE/one")"
+	mkdir -p /run/relevo
 	dpkg --purge relevo
-	dpkg -i "$(package relevo-agents "$MADE/one")"
+	[ -d /run/relevo ]
+	$AGENTS/vip meta-data >/dev/null
 }
 
 @test "the manual's pages and pictures have the names by which they lead to each other" {
@@ -217,8 +218,7 @@ act() { # AGENT ACTION
 }
 
 @test "lintian has no error and no warning, and all programs are hardened" {
-	cp "$MADE"/one/deb/{relevo*,agents/*} "$BATS_TEST_TMPDIR"
-	lintian --allow-root --fail-on none --display-info "$BATS_TEST_TMPDIR"/*.changes >"$BATS_TEST_TMPDIR/said"
+	lintian --allow-root --fail-on none --display-info "$MADE"/one/deb/{*.changes,agents/*.deb} >"$BATS_TEST_TMPDIR/said"
 	run grep -E '^[EW]:|hardening-no' "$BATS_TEST_TMPDIR/said"
 	[ -z "$output" ] || fail "$output"
 }
@@ -253,7 +253,8 @@ write_old_compiler() { # FILE
 	run -1 grep -n '%{' "$BATS_TEST_TMPDIR/parsed"
 	rpmspec --parse --define 'systemd_preun() stops %*' "$HERE/packaging/relevo.spec" |
 		sed -En 's/.*check-removal [a-z-]+ \|\| exit 1$/checks/; /^(%preun|checks|stops)/p' |
-		diff - <(printf '%s\n' %preun checks 'stops relevo-metrics.socket relevo-quorumd.service relevo-tiebreak.service relevo-notify.timer relevo-verify.timer' \
+		diff - <(printf '%s\n' %preun checks 'stops relevo-metrics.socket relevo-notify.timer relevo-verify.timer' \
+			'stops relevo-quorumd.service relevo-tiebreak.service' \
 			'%preun agents' checks 'stops relevo-quorumd.service relevo-tiebreak.service' \
 			'%preun libvirt' checks '%preun ringd' checks 'stops ringd.service')
 	diff <(sed -n 's/^PKGS := //p' "$HERE/Makefile" | tr ' ' '\n' | sort) \

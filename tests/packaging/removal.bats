@@ -49,6 +49,8 @@ refuses() { # PACKAGE AGENT
 	refuses relevo-ringd domain
 	refuses relevo-agents vip
 	lab run a unshare -m sh -ec "mount --bind /dev/null /usr/sbin/libvirtd; exec $CHECK relevo-libvirt"
+	run -1 lab run a unshare -m sh -ec "mount --bind /dev/null /usr/sbin/libvirtd; mkdir -p /run/relevo
+		mount -t tmpfs tmpfs /run/relevo; echo name=web >/run/relevo/domain-web; exec $CHECK relevo-libvirt"
 }
 
 @test "a host whose Pacemaker does not answer refuses, and one without Pacemaker does not" {
@@ -65,12 +67,22 @@ refuses() { # PACKAGE AGENT
 	[[ $output == *"first end watchdog fencing"* ]] || fail "$output"
 }
 
+check_with_xl() { # BODY
+	printf '#!/bin/sh\n%s\n' "$1" | lab run client sh -ec "mkdir -p /run/xen-tools; cd /run/xen-tools
+		cat >xl; chmod +x xl; PATH=\$PWD:\$PATH $CHECK relevo-libvirt"
+}
+
 @test "a host without Pacemaker refuses while a VM of the cluster still runs on it" {
 	local uuid=5c1f3e9a-6a4b-4f0e-9a52-0d5d8c1a7b01
 	lab run client sh -ec "mkdir -p /run/relevo; printf 'relevo-state 1\nname=web\nuuid=$uuid\n' >/run/relevo/domain-web"
 	run -1 lab run client sh -c "$CHECK relevo-libvirt; exit" -uuid $uuid
 	[[ $output == *"'web' still runs here"* ]] || fail "$output"
 	lab run client $CHECK relevo-libvirt
+	lab run client sh -c 'echo xen=7 >>/run/relevo/domain-web'
+	run -1 check_with_xl 'echo "web    7   512     1     -b----       3.0"'
+	run -1 check_with_xl 'exit 1'
+	check_with_xl 'echo "db     8   512     7     -b----       3.0"'
+	lab run client rm /run/relevo/domain-web
 }
 
 @test "the check knows each agent of the package" {

@@ -66,7 +66,7 @@ run_on_empty_build() { # WRAPPER...
 	cd "$BATS_TEST_TMPDIR"
 	mkdir -p bin relevo-1/packaging/debian
 	tar -cf source.tar relevo-1
-	printf '#!/bin/sh\nprintenv DEB_BUILD_PROFILES >../profiles.deb\nexit 0\n' >bin/dpkg-buildpackage
+	printf '#!/bin/sh\nprintenv DEB_BUILD_PROFILES >../profiles.deb\ntouch ../relevo-agents_1.deb ../relevo.changes\n' >bin/dpkg-buildpackage
 	chmod +x bin/dpkg-buildpackage
 	PATH=$PWD/bin:$PATH
 	DEB_BUILD_OPTIONS=nocheck DEB_BUILD_PROFILES=cross "$TESTS/../packaging/deb" source.tar out
