@@ -45,6 +45,7 @@ for found in json.load(sys.stdin)["findings"]:
 		plan change web vda=+1G
 		has "$(cat plan)" 'lvextend --quiet --size 2147483648b /dev/vg/r0' 'relevo_drbd_zero_unused /dev/vg/r0 0 0' --assume-clean
 	done
+	grep -A1 '^lvchange --quiet --deltag' plan | grep -x 'sync --data /dev/vg/r0'
 	$(grep '^drbdadm.* resize' plan | sed 's/^drbdadm/& --dry-run/')
 	sed -i 's,/dev/vg/r0.md,internal,' /etc/drbd.d/r0.res
 	plan change web vda=+1G
@@ -53,6 +54,12 @@ for found in json.load(sys.stdin)["findings"]:
 	sed -i '1s/$/pool/' volumes-*
 	plan change web vda=+1G
 	lacks "$(cat plan)" relevo_drbd_zero_unused
+}
+
+@test "remove refuses a VM for which libvirt has a job" {
+	web_runs "$(block_disk /dev/drbd0)"
+	sed -i 's/ in / in *domjobinfo*) echo "Operation: Backup" ;; /' bin/virsh
+	refused "it has a job (Backup)" remove web
 }
 
 @test "remove takes exactly the lines of its resource out of a DRBD file" {

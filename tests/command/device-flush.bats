@@ -72,3 +72,10 @@ flushes_disk() { # COMMANDS
 	done
 	[ ! -e changed ]
 }
+
+@test "a volume is removed only if it has the tag itself" {
+	stand_in lvs 'echo "  /dev/vg/disk2"'
+	stand_in lvremove 'echo "$*" >>removed'
+	sh -ec '. ./library; relevo_remove_volume /dev/vg/disk new; relevo_remove_volume /dev/vg/disk2 new'
+	[ "$(cat removed)" = '--quiet --yes /dev/vg/disk2' ]
+}

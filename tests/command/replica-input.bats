@@ -82,7 +82,7 @@ allowed() { # RESOURCE
 	[[ $(cat plan) == *"/dev/vg/r0 $TAG --size 1073741824b"*"--addtag $TAG /dev/vg/r0 /dev/vg/r0.md"*\
 'relevo_drbd_check_primary_in_sync r0'*web.allows.kvm-01*'relevo_drbd_await_alone r0'*'create-md --force r0'*\
 m0.allows.kvm-03*'relevo_replica_await_resync r0'*'check_in_sync r0'*web.allows.kvm-03*'check_in_sync r0'*\
-'# on kvm-02'*"relevo_remove_tagged_volumes $TAG"* ]] || fail "$(cat plan)"
+'# on kvm-02'*"relevo_remove_tagged_volumes $TAG"*"relevo_finish_volumes $TAG"* ]] || fail "$(cat plan)"
 	[ "$(awk '/^# on / { hosts = $0 } /^drbdadm create-md/ { print hosts }' plan)" = '# on kvm-03' ]
 	run_steps '^(relevo_cib_delete|cibadmin.*allows.kvm-01|relevo_drbd_(draft_peer|install_draft))'
 	[ "$(allowed web), $(allowed m0)" = 'kvm-01, kvm-01' ]

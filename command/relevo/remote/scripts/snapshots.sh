@@ -76,7 +76,8 @@ relevo_list_group_uuids() (
 relevo_check_group_private() (
 	layers=$(relevo_list_group_layers "$1") || exit
 	tags=$(lvs --noheadings -o lv_tags "$2") || exit
-	if [ "$(vgs --noheadings --binary -o vg_shared "$1")" -ne 0 ]; then
+	shared=$(vgs --noheadings --binary -o vg_shared "$1") || exit
+	if [ "$shared" -ne 0 ]; then
 		relevo_fail "a snapshot is unsafe in the shared volume group '$1'"
 	elif [ "$3" != local ] && printf '%s\n' "$tags" | grep -q 'relevo:vm='; then
 		relevo_fail "'$2' belongs to a VM of the cluster, and may be shared (start Pacemaker on this host)"
