@@ -166,6 +166,7 @@ is_name() { # NAME KNOWN
 	g5-disk2 | g5-firmware) grep -qF "VM-${1#g5-}" tests/command/firmware.bats ;;
 	g1-vdb) grep -qF "g5-vdb" tests/command/relevo-change-cut.bats ;;
 	www-*) grep -qF "$1" tests/command/serve.bats ;;
+	debian-*) grep -qF "[$1]=" tests/platforms ;;
 	xvd*) grep -qF "$1" tests/command/xen-guests.bats ;;
 	ring1_addr) grep -qF 'ring%u_addr' "$2" ;;
 	_*) grep -qE "\"(relevo_)?[a-z_]+$1\"" "$2" ;;

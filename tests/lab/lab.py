@@ -265,7 +265,7 @@ class Lab:
             json.dump(self.config, file, indent="\t")
 
     def _way(self, node: str, target: str) -> list[str]:
-        return (uml if node in self.config["uml"] else self.kind).way(node, target)
+        return (importlib.import_module("uml") if node in self.config["uml"] else self.kind).way(node, target)
 
     def _lay_out_ways(self):
         """The way into each node in a shell's words, for the command `lab`: see there."""

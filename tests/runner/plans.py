@@ -14,11 +14,11 @@ from shared_lab import SharedLab
 from suites import KINDS, RENAMED, Suite, all_suites
 
 FAST = ("contract", "contract-fence", "balancer", "domain", "vip")
-# Of the suites with a cluster, a release gets a power cut, Pacemaker's logs and its fencer.
-RELEASE_CLUSTERS = ("domain-cluster", "history", "fence-forecast")
-# The command needs Pacemaker 2.1, so an older release gets only these suites of the agents.
-BEFORE_PACEMAKER_2_1 = ("contract", "contract-fence", "vip", "balancer", "balancer-examples", "domain", "migrate",
-                        "fence-domain", "fence-ipmi", "ringd", "domain-cluster")
+# Of the command's suites with a cluster, a release gets those that meet Pacemaker's logs and its fencer.
+RELEASE_CLUSTERS = ("history", "fence-forecast")
+# Each release gets these suites of the agents with their nightly tests, also one that is too old for the command.
+RELEASE_AGENTS = ("contract", "contract-fence", "vip", "balancer", "balancer-examples", "domain", "migrate",
+                  "fence-domain", "fence-ipmi", "ringd", "domain-cluster")
 
 
 class NoSuchTest(Exception):
@@ -85,23 +85,24 @@ def agents(names: list[str], text: str = "") -> list[Job]:
     return [known[name] for name in dict.fromkeys([*(need for name in names for need in known[name].needs), *names])]
 
 
-def _release_suites() -> list[Suite]:
+def _further_release_suites() -> list[Suite]:
     """Each suite of make check that runs in a node of namespaces, and so meets the release's own programs."""
     said = subprocess.run(["pacemakerd", "--version"], capture_output=True, text=True, check=True,
                           env={"PATH": "/usr/sbin:/usr/bin"}).stdout
     if said.startswith("Pacemaker 2.0."):
         print("run: the command and the handler are not tested, because Pacemaker is older than 2.1", flush=True)
-        return _named(BEFORE_PACEMAKER_2_1)
-    return [item for item in all_suites().values()
-            if item.name in RELEASE_CLUSTERS or (item.node == "ns" and not item.mark("night"))]
+        return []
+    return [item for item in all_suites().values() if item.name not in RELEASE_AGENTS
+            and (item.name in RELEASE_CLUSTERS or (item.node == "ns" and not item.mark("night")))]
 
 
 def release() -> list[Job]:
     """Of the distribution that this runs in; the sanitizers and the rest are alike everywhere."""
     # `make deps` installs swtpm wherever it is a package; Debian 11 has none, and so no TPM for guests.
-    without = ("night",) if shutil.which("swtpm") else ("night", "tpm")
+    without = () if shutil.which("swtpm") else ("tpm",)
     build = _gcc_build()
-    return [build, jobs.compiler_warnings(), *_units(GCC, build), *_suites(_release_suites(), without)]
+    return [build, jobs.compiler_warnings(), *_units(GCC, build), *_suites(_named(RELEASE_AGENTS), without),
+            *_suites(_further_release_suites(), ("night", *without))]
 
 
 def standard() -> list[Job]:

@@ -12,6 +12,7 @@ setup() {
 	export CIB_file=$PWD/cib.xml
 	python3 -B "$TESTS/support/cib.py" empty a >cib.xml
 	cibadmin --query >first
+	[ -n "$(ls /run/cib-answers)" ]
 	strace -f -o calls -e trace=execve cibadmin --query | cmp - first
 	run -1 grep /usr/libexec/lab/cibadmin calls
 	[[ $(cibadmin --query --scope nodes) == '<nodes>'* ]]

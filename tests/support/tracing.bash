@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # tracing: bats records the call stack before each command, in case that command fails. That takes most of
-# the time of a test's own shell. Here the stack is recorded only when a command has failed, or when the test
-# is interrupted. `bats --trace` keeps bats's own way, which also finds the line of an `exit` or of a teardown.
+# the time of a test's own shell. Here the stack is recorded only when a command has failed.
+# `bats --trace` keeps bats's own way, which also finds the line of an `exit` or of a teardown.
 
 record_failed_command() {
 	# A test that only returns an error leaves no line of its own.
@@ -15,6 +15,5 @@ if [ "${BATS_TRACE_LEVEL:-0}" = 0 ]; then
 		[[ ${FUNCNAME[1]} != bats_setup_tracing ]] || return 0
 		trap - DEBUG
 		trap 'bats_error_trap; record_failed_command' ERR
-		trap 'bats_interrupt_trap; record_failed_command' INT
 	}
 fi
