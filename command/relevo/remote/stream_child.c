@@ -47,7 +47,8 @@ static int refuse_start(const char *program, int error, char why[REASON_MAX])
 int stream_child_start(
 	struct stream_child *ret, const struct words *argv, bool reads, char why[REASON_MAX])
 {
-	struct words *command = words_split("timeout --foreground --kill-after=10 0");
+	/* timeout only passes signals on. With a duration of 0, that of uutils would not. */
+	struct words *command = words_split("timeout --foreground --kill-after=10 3650d");
 	pid_t parent = getpid(), pid;
 	const struct timeval stall = { .tv_sec = STALL_SECONDS };
 	int ends[2], error;
