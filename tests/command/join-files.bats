@@ -60,3 +60,9 @@ call() { # FUNCTION ARGUMENT...
 	echo disk >claimed # as release 0.19.0 writes it
 	[ "$(call relevo_inspect_disks claimed disk)" = 4096 ]
 }
+
+@test "a join does not go on if the joining host's definitions cannot be compared" {
+	echo ours >/etc/relevo/web.xml
+	stand_in ssh 'exit 255'
+	run -255 call relevo_keep_differing_definitions other
+}

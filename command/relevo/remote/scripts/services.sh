@@ -109,13 +109,16 @@ relevo_check_libvirt() (
 # HOST: before HOST gets this host's VM and DRBD definitions, keeps a copy of each of its own that has
 # the same name and other content. It may be that of another VM.
 relevo_keep_differing_definitions() (
-	for file in /etc/relevo/*.xml /etc/drbd.d/*.res; do
-		[ ! -f "$file" ] || sha256sum "$file"
-	done | ssh "$1" 'LC_ALL=C sha256sum --check --ignore-missing 2>/dev/null' | sed -n 's/: FAILED$//p' |
-		while IFS= read -r file; do
-			printf '%s\0' "$file" "$file.replaced" | ssh "$1" xargs -0 cp -pL --backup=numbered || exit
-			echo "$file was different on $1, and is kept there as $file.replaced"
-		done
+	# Not sha256sum --check, which may quote the names that it prints.
+	files=$(for file in /etc/relevo/*.xml /etc/drbd.d/*.res; do
+		[ ! -f "$file" ] || printf '%s %s\n' "$(sha256sum <"$file" | cut -c-64)" "$file"
+	done | ssh "$1" 'while read -r sum file; do
+		[ ! -f "$file" ] || sha256sum <"$file" | grep -q "^$sum " || printf "%s\n" "$file"; done') || exit
+	printf '%s\n' "$files" | while IFS= read -r file; do
+		[ -n "$file" ] || continue
+		printf '%s\0' "$file" "$file.replaced" | ssh "$1" xargs -0 cp -pL --backup=numbered || exit
+		echo "$file was different on $1, and is kept there as $file.replaced"
+	done
 )
 
 # HOST DEFINITION...: copies /etc/relevo, and the files that VMs have beside their disks, such as seeds
