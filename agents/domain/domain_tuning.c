@@ -134,6 +134,9 @@ static int write_attribute(struct domain *domain, const char *instance, const ch
 	struct pacemaker_call call = { .argv = value == removed ? unset : set };
 	int r = pacemaker_run(&call, deadline_within(deadline, CALL_TIMEOUT), NULL);
 
+	/* Pacemaker 3.0.3 also gives this answer if the attribute is already gone. */
+	if (r == PACEMAKER_NO_SUCH && value == removed)
+		return WRITTEN;
 	if (r == PACEMAKER_AWAY || r == PACEMAKER_NO_SUCH)
 		return NO_CLUSTER;
 	if (r != PACEMAKER_DONE)

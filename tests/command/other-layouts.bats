@@ -1,7 +1,8 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: GPL-2.0-or-later
 # in: node
-# other-layouts: the command's steps on a host that is set up like RHEL, with /etc/sysconfig and LVM's devices file.
+# other-layouts: the command's steps on a host that is set up like RHEL, with /etc/sysconfig and LVM's devices file,
+# or that has a newer Pacemaker.
 load ../support/node.bash
 
 setup() {
@@ -38,4 +39,10 @@ step() { # COMMAND
 	echo 'devices { use_devicesfile = 0 }' >/etc/lvm/lvmlocal.conf
 	run -1 step 'relevo_reach_group san'
 	[ "${lines[-1]}" = "there is no volume group 'san' (connect its disks)" ]
+}
+
+@test "the deletion of a parameter that is already gone succeeds, as before Pacemaker 3.0.3" {
+	step "relevo_if_present sh -c 'exit 105'"
+	run -1 step "relevo_if_present sh -c 'echo no quorum >&2; exit 4'"
+	[ "$output" = 'no quorum' ]
 }

@@ -92,7 +92,8 @@ static void plan_mirrors_parameter(
 		step = plan_add_step(plan, guest->self, SET_MIRRORS, guest->id, list);
 	else
 		step = plan_add_step(plan, guest->self,
-			"crm_resource --quiet --resource %s --delete-parameter mirrors", guest->id);
+			"relevo_if_present crm_resource --quiet --resource %s --delete-parameter mirrors",
+			guest->id);
 	shell_add(&step->run, WAIT_FOR_CLUSTER);
 	step->undo = shell_command(SET_MIRRORS, guest->id, edit_list(current, name, !include));
 	shell_add(&step->undo, WAIT_FOR_CLUSTER);

@@ -97,7 +97,8 @@ static struct commands restore_role(const xmlNode *resource)
 	if (role)
 		return shell_command(SET_ROLE, id, role);
 	return shell_command(
-		"crm_resource --resource %s --meta --delete-parameter target-role", id);
+		"relevo_if_present crm_resource --resource %s --meta --delete-parameter target-role",
+		id);
 }
 
 /*

@@ -549,8 +549,9 @@ counts() { # BEYOND
 	ip link del br8
 }
 
+# The crm_resource of Pacemaker 3.0.3 can print garbage for it.
 util() { # NAME: its value in the CIB
-	crm_resource -Q -r guest -z -g "$1" 2>/dev/null
+	xmllint --xpath "string(//primitive[@id='guest']/utilization/nvpair[@name='$1']/@value)" "$CIB_file" 2>/dev/null
 }
 
 util_is() { # NAME VALUE
@@ -646,6 +647,14 @@ children() { # LEVEL: of a monitor, as many lines
 	OCF_RESKEY_force_stop=1 run -0 "$DOMAIN" stop
 	crm_resource -r guest -z -p hv_memory -v 160
 	start_guest
+	until_true 20 util_is hv_memory 16
+}
+
+@test "utilization: an attribute that is already gone does not keep the others from being written" {
+	guest_with $IDLE
+	cib
+	script crm_resource <<<'case $* in *--delete-parameter*) exit 105 ;; esac; exec /usr/sbin/crm_resource "$@"'
+	OCF_RESKEY_autoset_utilization_cpu=false OCF_RESKEY_unset_utilization_cpu=true PATH=$BATS_TEST_TMPDIR:$PATH start_guest
 	until_true 20 util_is hv_memory 16
 }
 

@@ -48,6 +48,13 @@ relevo_cib_delete() (
 	done
 )
 
+# COMMAND...: a deletion by crm_resource, which in Pacemaker 3.0.3 exits with 105 if there is nothing to delete.
+relevo_if_present() (
+	code=0
+	said=$("$@" 2>&1) || code=$?
+	[ $code = 0 ] || [ $code = 105 ] || relevo_fail "$said"
+)
+
 # RESOURCE
 relevo_stop_resource() (
 	crm_resource --resource "$1" --meta --set-parameter target-role --parameter-value Stopped

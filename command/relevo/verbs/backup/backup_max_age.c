@@ -53,7 +53,8 @@ bool backup_max_age_parse(const char *text, long *ret_seconds)
 static struct commands build_command(const char *guest, long seconds)
 {
 	if (guest && seconds == REMOVE)
-		return shell_command("crm_resource --resource %s --meta --delete-parameter %s",
+		return shell_command(
+			"relevo_if_present crm_resource --resource %s --meta --delete-parameter %s",
 			guest, BACKUP_MAX_AGE_ATTRIBUTE);
 	if (guest)
 		return shell_command(

@@ -65,7 +65,8 @@ static void plan_replication(
 	shell_add(&step->run, WAIT_FOR_CLUSTER);
 	step->title = "copying the firmware state";
 	step->undo = shell_command(
-		"crm_resource --quiet --resource %s --delete-parameter firmware_store", guest->id);
+		"relevo_if_present crm_resource --quiet --resource %s --delete-parameter firmware_store",
+		guest->id);
 	shell_add(&step->undo, WAIT_FOR_CLUSTER);
 	step->undo_required = true;
 	step = plan_add_commands(&change->plan, guest->on, (struct commands){ 0 });

@@ -156,7 +156,7 @@ static void plan_setting(struct change *change, const struct setting *setting, c
 		commands = shell_command(SET_PARAMETER, id, set, name, value);
 	else
 		commands = shell_command(
-			"crm_resource --quiet --resource %s --set-name %s --delete-parameter %s",
+			"relevo_if_present crm_resource --quiet --resource %s --set-name %s --delete-parameter %s",
 			id, set, name);
 	plan_add_commands(&change->plan, change->guest.self, commands)->undo =
 		shell_command(SET_PARAMETER, id, set, name, xml_get(setting->nvpair, "value"));
@@ -352,7 +352,8 @@ static struct commands set_parameter(const struct guest *guest, const char *name
 		*value ? shell_command(
 				 "crm_resource --quiet --resource %s --set-parameter %s --parameter-value %s",
 				 guest->id, name, value)
-		       : shell_command("crm_resource --quiet --resource %s --delete-parameter %s",
+		       : shell_command(
+				 "relevo_if_present crm_resource --quiet --resource %s --delete-parameter %s",
 				 guest->id, name);
 
 	shell_add(&commands, WAIT_FOR_CLUSTER);

@@ -107,7 +107,7 @@ static struct commands delete_records(const struct scope *scope, enum recovery_s
 	for (int i = 0; i < scope->users; i++)
 		if (i == 0 || read_attribute(scope->user[i], stage))
 			shell_add(&commands,
-				"crm_resource --quiet --resource %s --meta --delete-parameter %s",
+				"relevo_if_present crm_resource --quiet --resource %s --meta --delete-parameter %s",
 				scope->user[i]->name, record_names[stage]);
 	return commands;
 }
