@@ -333,8 +333,7 @@ check-list:
 
 # What tells one release of a distribution from another: here, and inside roots of others.
 check-release: deps-check
-	@$(MAKE) --no-print-directory $(parallel) all fakes
-	@tests/lab/guest
+	@$(MAKE) --no-print-directory $(parallel) lab-guest lab-bytecode all fakes explore
 	@tests/run --release
 check-platforms: deps-check
 	@tests/platforms $(ONLY)

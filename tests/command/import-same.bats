@@ -214,10 +214,17 @@ add_bridge() {
 	has "$(definition)" 'firmware="efi"' 'enabled="no" name="secure-boot"'
 	lacks "$(definition)" OVMF
 	echo variables >old_VARS.fd
+	if [ ! -e /usr/share/OVMF/OVMF_CODE.fd ]; then # from Debian 13 on, the administrator has to bring it along
+		cp -aL /usr/share/OVMF ovmf
+		cp ovmf/OVMF_CODE_4M.fd ovmf/OVMF_CODE.fd
+		cp ovmf/OVMF_VARS_4M.fd ovmf/OVMF_VARS.fd
+		mount --bind ovmf /usr/share/OVMF
+	fi
 	sed -i "s|VARS.fd'/>|VARS.fd'>$WORK/old_VARS.fd</nvram>|" old.xml
 	import_old
 	has "$(definition)" OVMF_CODE.fd
 	has "$(cat said)" "which Debian 13 does not have"
+	! mountpoint -q /usr/share/OVMF || umount -l /usr/share/OVMF
 }
 
 @test "a key of any type that is cut off is refused, also beside a whole one" {

@@ -275,7 +275,7 @@ a_node() {
 		parameter r$i drbdconf "$PWD/r.res"
 		parameter g$i config "$PWD/g$i.xml"
 	done
-	install -m 600 /dev/stdin bmc-b <<<password
+	(umask 077 && echo password >bmc-b.new && mv bmc-b.new bmc-b)
 	parameter fence-b password_file "$PWD/bmc-b"
 	printf '%s\n' 'defaults' ' mode tcp' ' timeout connect 1s' ' timeout client 1s' ' timeout server 1s' \
 		'listen web' ' bind 127.0.0.1:8080' ' server one 127.0.0.1:8081' >haproxy.cfg

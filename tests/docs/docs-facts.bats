@@ -33,6 +33,7 @@ help_of() { # PROGRAM VERB
 	crm:*) # its help takes ten seconds
 		grep -oP "(def do_|command\.(name|alias)\(.*?')\K\w+" "/usr/lib/python3/dist-packages/crmsh/ui_${2% *}.py" | sed "s/^/${2% *} /"
 		;;
+	qemu-img:*) qemu-img --help && qemu-img "$2" --help ;;
 	curl:*) curl --help all ;;
 	restic:*) restic forget --help && restic check --help ;;
 	lvconvert:*) lvconvert --longhelp ;;

@@ -30,7 +30,7 @@ setup_file() {
 	lab run n2 fence_pill -d /run/lab/pills -1 3 -4 12 create
 	# Pacemaker accepts a watchdog timeout only where its controller can signal a process with this name.
 	for node in n10 n2; do
-		lab run $node sh -ec 'cp /bin/sleep /run/sbd; setsid --fork setpriv --reuid hacluster /run/sbd infinity' </dev/null >/dev/null 2>&1 3>&-
+		lab run $node sh -ec 'cp /bin/sh /run/sbd; setsid --fork setpriv --reuid hacluster /run/sbd -c "sleep infinity; exit"' </dev/null >/dev/null 2>&1 3>&-
 	done
 	lab wait-fenced n1
 	# The lab's own device would stay registered after its deletion, until it has stopped.

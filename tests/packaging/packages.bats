@@ -87,7 +87,7 @@ programs_of() { # DEB
 	git -C "$HERE" show bf47d82a:packaging/debian/relevo.postrm >old/DEBIAN/postrm
 	dpkg-deb -Znone -b old old.deb
 	dpkg -i old.deb
-	apt-get install -y --no-download --no-install-recommends "$(package relevo-agents "$MADE/one")"
+	apt-get install -y --no-install-recommends "$(package relevo-agents "$MADE/one")"
 	mkdir -p /run/relevo
 	dpkg --purge relevo
 	[ -d /run/relevo ]

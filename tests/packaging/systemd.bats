@@ -52,7 +52,7 @@ load_units() { # UNIT
 }
 
 relation() { # UNIT RELATION OTHER: systemd has it so
-	awk -v unit="$1" '/^\t-> Unit / {on = $3 == unit ":"} on' "$BATS_TEST_TMPDIR/dump" |
+	awk -v unit="$1" '/^\t(->|→) Unit / {on = $3 == unit ":"} on' "$BATS_TEST_TMPDIR/dump" |
 		grep -qE "^[[:space:]]*$2: $3( |\$)"
 }
 

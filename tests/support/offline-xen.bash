@@ -17,7 +17,8 @@ use_xen() {
 	touch /etc/xen/scripts/vif-{bridge,route,openvswitch}
 	touch $GRUB/grub-x86_64-xen.bin $GRUB/grub-i386-xen_pvh.bin kvm-hosts xl-running
 	install /dev/null /usr/lib/xen-4.17/bin/pygrub
-	printf '#!/bin/sh\necho xen\n' | install /dev/stdin /usr/libexec/xen-qemu-system-i386
+	printf '#!/bin/sh\necho xen\n' >/usr/libexec/xen-qemu-system-i386
+	chmod +x /usr/libexec/xen-qemu-system-i386
 	echo pv hvm hap shadow >virt-caps
 	stand_in xl "cd $WORK; host=\$(uname -n)"'
 		! grep -qx "$host" kvm-hosts || exit 1

@@ -9,8 +9,8 @@ record_failed_command() {
 	BATS_DEBUG_LAST_STACK_TRACE_IS_VALID=1
 }
 
-# bats sets its traps after it has loaded the suite, so the first one to fire replaces them.
-if [ "${BATS_TRACE_LEVEL:-0}" = 0 ]; then
+# In a test, bats sets its traps after it has loaded the suite, so the first one to fire replaces them.
+if [[ $0 == */bats-exec-test && ${BATS_TRACE_LEVEL:-0} = 0 ]]; then
 	bats_debug_trap() {
 		[[ ${FUNCNAME[1]} != bats_setup_tracing ]] || return 0
 		trap - DEBUG
