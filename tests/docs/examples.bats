@@ -147,7 +147,11 @@ says_the_same() { # EXAMPLE NODE...
 @test "pacemaker has nothing to say against them" {
 	local example
 	for example in active-passive active-active zones; do
-		run -0 crm_verify -V --xml-file "$example.up.xml"
+		# Pacemaker 3.0.2 warns of the only name of this option that older versions know.
+		cp "$example.up.xml" verified.xml
+		[[ $(crm_verify -V --xml-file verified.xml 2>&1) != *"legacy name 'stonith-enabled'"* ]] ||
+			sed -i 's/name="stonith-enabled"/name="fencing-enabled"/' verified.xml
+		run -0 crm_verify -V --xml-file verified.xml
 		[ -z "$output" ] || fail "$example: $output"
 	done
 }
