@@ -146,8 +146,11 @@ make %{?_smp_mflags} check-unprivileged %{places}
 %endif
 
 %post
-%{?systemd_post:%systemd_post relevo-metrics.socket relevo-quorumd.service relevo-tiebreak.service relevo-notify.timer relevo-verify.timer}
+%{?systemd_post:%systemd_post relevo-metrics.socket relevo-notify.timer relevo-verify.timer}
 %{_libexecdir}/relevo/watchdog-host upgrade || :
+# In a swap with the other package, the preset would disable these units.
+[ ! -d %{_datadir}/licenses/relevo-agents ] || exit 0
+%{?systemd_post:%systemd_post relevo-quorumd.service relevo-tiebreak.service}
 
 %preun
 %{check_removal} relevo || exit 1
@@ -160,8 +163,9 @@ make %{?_smp_mflags} check-unprivileged %{places}
 %{?systemd_postun_with_restart:%systemd_postun_with_restart relevo-metrics.socket relevo-quorumd.service relevo-tiebreak.service}
 
 %post agents
-%{?systemd_post:%systemd_post relevo-quorumd.service relevo-tiebreak.service}
 %{_libexecdir}/relevo/watchdog-host upgrade || :
+[ ! -e %{_sbindir}/relevo ] || exit 0
+%{?systemd_post:%systemd_post relevo-quorumd.service relevo-tiebreak.service}
 
 %preun agents
 %{check_removal} relevo-agents || exit 1

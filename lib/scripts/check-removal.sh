@@ -8,12 +8,17 @@ set -eu
 export PATH="$PATH:/usr/sbin:/usr/bin:/sbin:/bin" LC_ALL=C
 unset CIB_file CIB_shadow
 
+# The domain agent has a record of each VM that it has started or found, until it stops that VM.
+vm_records() {
+	grep -ls '^name=' /run/relevo/domain-* || :
+}
+
 # False on a quorum node without a hypervisor.
 may_run_vms() {
 	for program in libvirtd virtqemud virtxend xl; do
 		! command -v $program >/dev/null || return 0
 	done
-	grep -qs '^name=' /run/relevo/domain-*
+	[ -n "$(vm_records)" ]
 }
 
 package=$1
@@ -86,21 +91,11 @@ check_heartbeat() {
 }
 
 # Pacemaker leaves an unmanaged VM running when it stops. Without the agent it would not find that VM at
-# its next start, and would start it a second time elsewhere.
+# its next start, and would start it a second time elsewhere. Only the agent can tell whether the VM runs.
 check_vms() {
-	for state in /run/relevo/domain-*; do
-		[ -f "$state" ] || continue
-		name=$(sed -n 's/^name=//p' "$state") uuid=$(sed -n 's/^uuid=//p' "$state")
-		xen=$(sed -n 's/^xen=//p' "$state")
-		if [ -n "$xen" ]; then
-			domains=$(timeout 20 xl list) || refuse "xl does not tell whether the cluster's VM '$name' runs" 'repair xl, or reboot'
-			echo "$domains" | grep -qE " $xen( +[^ ]+){4} *\$" || continue
-		else
-			# The pattern comes from a pipe, or grep would find its own arguments.
-			[ -n "$uuid" ] && echo "$uuid" | grep -qszxFf - /proc/[0-9]*/cmdline || continue
-		fi
-		refuse "the cluster's VM '$name' still runs here" 'move it to another host, or shut it down'
-	done
+	record=$(vm_records | head -n 1)
+	[ -z "$record" ] || refuse "the cluster has not stopped its VM '$(sed -n 's/^name=//p' "$record")' here" \
+		"shut it down if it still runs, then delete $record"
 }
 
 if is_running pacemaker-execd; then

@@ -67,22 +67,12 @@ refuses() { # PACKAGE AGENT
 	[[ $output == *"first end watchdog fencing"* ]] || fail "$output"
 }
 
-check_with_xl() { # BODY
-	printf '#!/bin/sh\n%s\n' "$1" | lab run client sh -ec "mkdir -p /run/xen-tools; cd /run/xen-tools
-		cat >xl; chmod +x xl; PATH=\$PWD:\$PATH $CHECK relevo-libvirt"
-}
-
-@test "a host without Pacemaker refuses while a VM of the cluster still runs on it" {
-	local uuid=5c1f3e9a-6a4b-4f0e-9a52-0d5d8c1a7b01
-	lab run client sh -ec "mkdir -p /run/relevo; printf 'relevo-state 1\nname=web\nuuid=$uuid\n' >/run/relevo/domain-web"
-	run -1 lab run client sh -c "$CHECK relevo-libvirt; exit" -uuid $uuid
-	[[ $output == *"'web' still runs here"* ]] || fail "$output"
-	lab run client $CHECK relevo-libvirt
-	lab run client sh -c 'echo xen=7 >>/run/relevo/domain-web'
-	run -1 check_with_xl 'echo "web    7   512     1     -b----       3.0"'
-	run -1 check_with_xl 'exit 1'
-	check_with_xl 'echo "db     8   512     7     -b----       3.0"'
+@test "a host without Pacemaker refuses while it has the record of a VM that the cluster has not stopped" {
+	lab run client sh -ec "mkdir -p /run/relevo; cd /run/relevo; echo name=web >domain-web; echo cpu=1 >domain-db.utilization"
+	run -1 lab run client $CHECK relevo-libvirt
+	[[ $output == *"its VM 'web' here"*"delete /run/relevo/domain-web)" ]] || fail "$output"
 	lab run client rm /run/relevo/domain-web
+	lab run client $CHECK relevo-libvirt
 }
 
 @test "the check knows each agent of the package" {
