@@ -30,6 +30,7 @@ call() { # FUNCTION ARGUMENT...
 	[[ $output == *web.xml.replaced* ]]
 	[ "$(cat other/*.replaced | xargs)" = "theirs theirs" ]
 	echo later >other/web.xml
+	sed -i '1a printf "Welcome\\n/to the host"' bin/ssh
 	call relevo_keep_differing_definitions other
 	[ "$(cat other/web.xml.replaced*| sort | xargs)" = "later theirs" ]
 }

@@ -113,9 +113,9 @@ relevo_keep_differing_definitions() (
 	files=$(for file in /etc/relevo/*.xml /etc/drbd.d/*.res; do
 		[ ! -f "$file" ] || printf '%s %s\n' "$(sha256sum <"$file" | cut -c-64)" "$file"
 	done | ssh "$1" 'while read -r sum file; do
-		[ ! -f "$file" ] || sha256sum <"$file" | grep -q "^$sum " || printf "%s\n" "$file"; done') || exit
-	printf '%s\n' "$files" | while IFS= read -r file; do
-		[ -n "$file" ] || continue
+		[ ! -f "$file" ] || sha256sum <"$file" | grep -q "^$sum " || printf "\ndiffers %s\n" "$file"; done') || exit
+	# A login script may print lines too.
+	printf '%s\n' "$files" | sed -n 's|^differs /|/|p' | while IFS= read -r file; do
 		printf '%s\0' "$file" "$file.replaced" | ssh "$1" xargs -0 cp -pL --backup=numbered || exit
 		echo "$file was different on $1, and is kept there as $file.replaced"
 	done
