@@ -51,7 +51,7 @@ isolate() { # SECONDS
 	ip -4 rule add priority 1 unreachable
 	ip -6 rule add priority 1 unreachable || :
 	sleep "$1"
-	(echo 'relevo-drill-forced-reset 1' >$FORCED && sync $FORCED "${FORCED%/*}") &
+	(echo 'relevo-drill-forced-reset 1' >$FORCED && sync --data $FORCED "${FORCED%/*}") &
 	sleep 0.5
 	echo b >/proc/sysrq-trigger
 }
