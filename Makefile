@@ -165,6 +165,7 @@ nowhere := '-fdebug-prefix-map=$(subst ','\'',$(CURDIR))=.'
 # A model checker: unoptimized and instrumented, it would take a minute. The code that it tests keeps all sanitizers.
 ifneq ($(findstring fuzzer-no-link,$(CFLAGS)),)
 $(B)/obj/tests/unit/extra_vote.o: private override CFLAGS += -O2 -fno-sanitize=all
+$(B)/obj/fence/daemons/relevo-quorumd/extra_vote.o: private override CFLAGS += -O2
 endif
 
 # What the compiler says stays beside the object: the tests want nothing of it.

@@ -134,7 +134,7 @@ static int write_attribute(struct domain *domain, const char *instance, const ch
 	struct pacemaker_call call = { .argv = value == removed ? unset : set };
 	int r = pacemaker_run(&call, deadline_within(deadline, CALL_TIMEOUT), NULL);
 
-	/* Pacemaker 3.0.3 also gives this answer if the attribute is already gone. */
+	/* From 2.1.8 on, Pacemaker also gives this answer if the attribute is already gone. */
 	if (r == PACEMAKER_NO_SUCH && value == removed)
 		return WRITTEN;
 	if (r == PACEMAKER_AWAY || r == PACEMAKER_NO_SUCH)

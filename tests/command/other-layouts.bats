@@ -41,7 +41,7 @@ step() { # COMMAND
 	[ "${lines[-1]}" = "there is no volume group 'san' (connect its disks)" ]
 }
 
-@test "the deletion of a parameter that is already gone succeeds, as before Pacemaker 3.0.3" {
+@test "the deletion of a parameter that is already gone succeeds, as before Pacemaker 2.1.8" {
 	step "relevo_if_present sh -c 'exit 105'"
 	run -1 step "relevo_if_present sh -c 'echo no quorum >&2; exit 4'"
 	[ "$output" = 'no quorum' ]

@@ -188,10 +188,8 @@ survives_each_kill() { # LEAST-CHANGES MOVES WORD...
 	crm_attribute --type rsc_defaults --name failure-timeout --update 180s
 	key=1:1:0:00000000-0000-0000-0000-000000000000
 	record="<lrm_rsc_op id='web_migrate_to_0' operation_key='web_migrate_to_0' operation='migrate_to' interval='0' \
-		migrate_source='a' migrate_target='b' call-id='99' rc-code='1' op-status='0' transition-key='$key' \
+		on_node='a' migrate_source='a' migrate_target='b' call-id='99' rc-code='1' op-status='0' transition-key='$key' \
 		transition-magic='0:1;$key' last-rc-change='$((EPOCHSECONDS - 300))' exec-time='290000'/>"
-	# Pacemaker 3.0.3 orders the records by their times, so the start must be older.
-	sed -i "/id=.web_last_0/s/last-rc-change=.[0-9]*./last-rc-change='$((EPOCHSECONDS - 400))'/" cib.xml
 	sed -i "0,/<lrm_rsc_op id=.web_last_0.*operation=.start.*/s||&$record|" cib.xml
 	[[ $(crm_simulate --xml-file cib.xml --run) != *Recover* ]]
 	run -1 relevo status --timeout=60s

@@ -48,7 +48,7 @@ relevo_cib_delete() (
 	done
 )
 
-# COMMAND...: a deletion by crm_resource, which in Pacemaker 3.0.3 exits with 105 if there is nothing to delete.
+# COMMAND...: a deletion by crm_resource, which from Pacemaker 2.1.8 on exits with 105 if there is nothing to delete.
 relevo_if_present() (
 	code=0
 	said=$("$@" 2>&1) || code=$?
