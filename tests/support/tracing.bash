@@ -6,6 +6,7 @@
 record_failed_command() {
 	# A test that only returns an error leaves no line of its own.
 	[[ ${BASH_SOURCE[1]} == "$BATS_ROOT"/lib*/bats-core/* ]] || bats_capture_stack_trace
+	# shellcheck disable=SC2034 # for bats
 	BATS_DEBUG_LAST_STACK_TRACE_IS_VALID=1
 }
 
