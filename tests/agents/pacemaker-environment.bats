@@ -16,7 +16,10 @@ write_recorder() {
 		if [ "$1" = meta-data ]; then
 			echo '<resource-agent name="Dummy" version="1"><version>1.1</version><parameters>
 			<parameter name="size" reloadable="1"><content type="string"/></parameter></parameters>
-			<actions><action name="reload-agent" timeout="20s"/></actions></resource-agent>'
+			<actions>'
+			printf '<action name="%s" timeout="20s"/>' start stop monitor promote demote notify \
+				migrate_to migrate_from reload-agent
+			echo '</actions></resource-agent>'
 			exit
 		fi
 		state=/run/recorder-$OCF_RESOURCE_INSTANCE

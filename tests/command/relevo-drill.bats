@@ -67,7 +67,8 @@ begin_anew() {
 
 teardown() {
 	[ -n "${BATS_TEST_COMPLETED-}" ] || begin_anew
-	lab run b crm_resource --resource web --delete-parameter op_sleep
+	# From Pacemaker 2.1.8 on, 105 means that the parameter was not set.
+	lab run b crm_resource --resource web --delete-parameter op_sleep || [ $? = 105 ]
 }
 
 setup() {

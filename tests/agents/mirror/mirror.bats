@@ -416,11 +416,11 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 	cat >"$STATE/log/a/cluster.crm" <<-END
 		primitive r0 ocf:relevo:mirror params drbd_resource=r0 drbdconf=/var/log/drbd.conf \
 		  op start timeout=240s op stop timeout=120s op promote timeout=120s op demote timeout=120s \
-		  op notify timeout=120s op monitor interval=4s role=Slave timeout=60s \
-		  op monitor interval=3s role=Master timeout=60s
+		  op notify timeout=120s op monitor interval=4s role=Unpromoted timeout=60s \
+		  op monitor interval=3s role=Promoted timeout=60s
 		clone m0 r0 meta promotable=true notify=true clone-max=2 interleave=true
 		location m0-not-on-c m0 resource-discovery=never -inf: c
-		location m0-on-a m0 rule \$role=Master 50: #uname eq a
+		location m0-on-a m0 rule \$role=Promoted 50: #uname eq a
 	END
 	lab run a crm configure load update /var/log/cluster.crm
 	until_true 90 has_role b Promoted a
