@@ -44,5 +44,5 @@ step() { # COMMAND
 @test "the deletion of a parameter that is already gone succeeds, as before Pacemaker 2.1.8" {
 	step "relevo_if_present sh -c 'exit 105'"
 	run -1 step "relevo_if_present sh -c 'echo no quorum >&2; exit 4'"
-	[ "$output" = 'no quorum' ]
+	[ "${lines[-1]}" = 'no quorum' ]
 }

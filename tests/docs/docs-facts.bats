@@ -162,6 +162,7 @@ is_path() { # PATH KNOWN
 is_name() { # NAME KNOWN
 	case $1 in
 	CONFIG_* | *_t | NetworkManager-config-server | linux-image-amd64) ;; # of what no test host has
+	CI) grep -qF "export $1=" .ci/run ;;
 	LAB_EVIDENCE) grep -qF "$1" tests/lab/evidence.py ;;
 	efidisk0 | tpmstate0) ;; # of Proxmox
 	g5-disk2 | g5-firmware) grep -qF "VM-${1#g5-}" tests/command/firmware.bats ;;
