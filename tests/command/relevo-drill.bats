@@ -206,6 +206,12 @@ failed() {
 	no_trace
 }
 
+@test "the plan of a power cut names the services that move" {
+	run -2 drill cut a --really </dev/null
+	[[ $output == *"job stops on a and starts on b"*"add --yes"* ]] || fail "$output"
+	all_home
+}
+
 # A node of the lab would be back within a token's time, before anything has moved: so it stays off.
 # bats test_tags=night
 @test "a node's power is cut: its services run elsewhere, and come back with it" {

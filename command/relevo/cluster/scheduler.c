@@ -333,9 +333,11 @@ void simulation_free(struct simulation *simulation)
 		close(simulation->saved.fd);
 }
 
-/* One uncached run. `ret` is what crm_simulate prints, or with `wants_cib` the CIB that it saves.
+/*
+ * One uncached run. `ret` is the CIB that crm_simulate saves, or with SIMULATE_ACTIONS what it
+ * prints.
  */
-static int simulate_once(xmlDoc *cib, const char *failing, bool wants_cib,
+static int simulate_once(xmlDoc *cib, const char *failing, enum simulation_depth depth,
 	const struct deadline *deadline, xmlDoc **ret, char why[REASON_MAX])
 {
 	struct simulation simulation = { 0 };
@@ -345,14 +347,13 @@ static int simulate_once(xmlDoc *cib, const char *failing, bool wants_cib,
 
 	if (cib)
 		xmlDocDumpMemory(cib, &input, &(int){ 0 });
-	begin_call(&simulation, (const char *)input,
-		failing || wants_cib ? SIMULATE_OUTCOME : SIMULATE_ACTIONS);
+	begin_call(&simulation, (const char *)input, depth);
 	if (failing)
 		add_failure(&simulation, failing);
 	call = finish_call(&simulation, (const char *)input);
 	cluster_call_all(&call, 1, deadline);
 	xmlFree(input);
-	if (wants_cib) {
+	if (depth != SIMULATE_ACTIONS) {
 		free(call.text);
 		call.text = read_file(&simulation.cib, &call.size);
 	}
@@ -367,8 +368,16 @@ static int simulate_once(xmlDoc *cib, const char *failing, bool wants_cib,
 int scheduler_ask(xmlDoc *cib, const char *failing, const struct deadline *deadline, xmlDoc **ret,
 	char why[REASON_MAX])
 {
-	int r = simulate_once(cib, failing, false, deadline, ret, why);
+	xmlDoc *after_failure = NULL;
+	int r = 0;
 
+	/* Two runs, because after --node-fail Pacemaker 3.0.0 leaves the actions out of its XML. */
+	*ret = NULL;
+	if (failing)
+		r = simulate_once(cib, failing, SIMULATE_STATUS, deadline, &after_failure, why);
+	if (r == 0)
+		r = simulate_once(after_failure ?: cib, NULL, SIMULATE_ACTIONS, deadline, ret, why);
+	xmlFreeDoc(after_failure);
 	if (r < 0)
 		return r;
 	if (scheduler_status(*ret)) {
@@ -387,7 +396,7 @@ int scheduler_ask(xmlDoc *cib, const char *failing, const struct deadline *deadl
 int scheduler_final_cib(
 	xmlDoc *cib, const struct deadline *deadline, xmlDoc **ret, char why[REASON_MAX])
 {
-	return simulate_once(cib, NULL, true, deadline, ret, why);
+	return simulate_once(cib, NULL, SIMULATE_OUTCOME, deadline, ret, why);
 }
 
 bool scheduler_settle(
