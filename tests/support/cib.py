@@ -41,7 +41,8 @@ def attributes(element, drop=("id",)):
 
 def rule(element):
     inner = " ".join(sorted(f"({attributes(child)})" for child in element))
-    return f"rule {attributes(element)} {inner}"
+    unsaid = ("id", "boolean-op") if len(element) == 1 else ("id",)  # pcs 0.12 writes one for a single expression
+    return f"rule {attributes(element, unsaid)} {inner}"
 
 
 def sets(owner, element):

@@ -447,7 +447,8 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 	until_true 60 has_role b Unpromoted '[ab]'
 	until_true 30 eval '! cluster_says b mirror-r0-problem'
 	until_true 30 eval '! lab run b attrd_updater --name mirror-r0-state --query | grep peer-lost'
-	run lab run b sh -c 'crm_mon -1 | grep returned | grep -vi degraded'
+	# Pacemaker 2.1 and 3.0 have different words for a degraded resource.
+	run lab run b sh -c 'crm_mon -1 | grep returned | grep -vi -e degraded -e "might fail soon"'
 	[ -z "$output" ] || fail "$output"
 }
 
