@@ -62,8 +62,8 @@ def side_by_side(jobs: list[Job], perform: Callable[[Job], Result], space: int =
                 waiting.remove(job)
                 running[pool.submit(perform, job)] = job
         for future in wait(running, return_when=FIRST_COMPLETED).done:
-            del running[future]
+            lab = running.pop(future).lab
             yield future.result()
+            if lab and not any(job.lab is lab for job in waiting):
+                lab.end()  # an idle cluster uses the CPU, too
     pool.shutdown()
-    for lab in {job.lab for job in jobs if job.lab}:
-        lab.end()
