@@ -83,7 +83,7 @@ texts   := $(patsubst %,$(B)/texts/%.h,$(wildcard command/*/*/*.css command/*/*/
 sources  = $(shell find agents fence command lib tests -name '*.[ch]')
 
 .PHONY: all help agents programs units fuzzers fakes explore install install-agents stage deps-build deps-deb deps-demo deps-check deps-night deps-bench deps \
-	lab-guest lab-uml lab-bytecode demo check style check-all check-list check-release check-platforms check-agents check-fast check-unprivileged bench soak dist deb rpm format clean FORCE
+	lab-guest lab-uml lab-probe-qemu lab-bytecode demo check style check-all check-list check-release check-platforms check-agents check-fast check-unprivileged bench soak dist deb rpm format clean FORCE
 .DELETE_ON_ERROR:
 .SECONDARY:
 
@@ -304,8 +304,9 @@ demo: deps-demo
 	@tests/demo/demo --lab $(LAB) $(if $(KEEP),--keep)
 
 # What the test hosts boot: most of the time that takes is a download's, so compilers run beside it.
-lab-guest lab-uml: lab-%:
+lab-guest lab-uml lab-probe-qemu: lab-%:
 	@tests/lab/$*
+lab-guest: lab-probe-qemu
 # The tests start the lab's Python a thousand times, mostly where it must not write its bytecode.
 lab-bytecode:
 	@PATH=/usr/bin:$$PATH python3 -m compileall -q tests/lab tests/support

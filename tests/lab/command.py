@@ -11,7 +11,7 @@ from pathlib import Path
 import clean
 import waits
 from environment import CLEAN
-from lab import TOOLS, Lab, LabError, need_installed
+from lab import Lab, LabError, need_installed, tool_layers
 
 ONCE = {"ns": "once", "uml": "once_uml", "xen": "once_xen"}  # modules
 USAGE, FAILURE = 2, 1
@@ -183,7 +183,7 @@ def run_once(options, *command):
     for layer in layers:
         if not layer.is_dir():
             raise LabError(f"there is no folder '{layer}' to lay over /usr")
-    layers.append(TOOLS)
+    layers += tool_layers()
     if (lab.stage / "usr").is_dir():
         layers.append(lab.stage / "usr")
     kind = importlib.import_module(ONCE[lab.config["kind"]])

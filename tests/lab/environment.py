@@ -6,7 +6,7 @@ import shutil
 CLEAN = {
     "PATH": "/usr/sbin:/usr/bin:/sbin:/bin",
     "HOME": "/run/home",
-    "LANG": "C.UTF-8",
+    "LC_CTYPE": "C.UTF-8",  # LANG would make each program load twelve files
     "TERM": os.environ.get("TERM", "dumb"),
 }
 

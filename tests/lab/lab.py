@@ -27,6 +27,7 @@ from environment import CLEAN, lacking
 HERE = Path(__file__).resolve().parent
 REPOSITORY = HERE.parent.parent
 TOOLS = HERE / "usr"  # what each test host has in its /usr for the tests
+PROBED = REPOSITORY / "build/probed/usr"  # the same, once tests/lab/probe-qemu has run
 KINDS = ("ns", "uml", "xen", "booted")
 NAME = re.compile(r"[a-z][a-z0-9-]{0,11}\Z")  # a host's name and a network port's
 RESERVED = ("client", "switch", "lo")
@@ -35,6 +36,10 @@ POWER_SECONDS = 290  # more than a node has to be ready
 TARGET = '"$target"'  # the variable of `lab` that has the pid of a node's process 1
 SITE_MS, THIRD_LOCATION_MS = 1, 20  # in each direction
 ONLINE_SECONDS = {"ns": 60, "uml": 600, "xen": 180}
+
+
+def tool_layers() -> list[Path]:
+    return [layer for layer in (TOOLS, PROBED) if layer.is_dir()]
 
 
 class LabError(Exception):
@@ -252,7 +257,8 @@ class Lab:
             self.log_dir(node).mkdir(parents=True, exist_ok=True)
         for folder in ("pid", "way"):
             (self.path / folder).mkdir(parents=True)
-        shutil.copytree(TOOLS, self.path / "usr")
+        for layer in tool_layers():
+            shutil.copytree(layer, self.path / "usr", dirs_exist_ok=True)
         shutil.copy(compiled(HERE / "fence_lab.c"), self.path / "usr/sbin/fence_lab")
         self._lay_out_disks()
         if self.config["kind"] == "booted":

@@ -39,6 +39,9 @@ FOLDERS = (
 )
 LAB = "/run/lab"  # the lab's state folder, as nodes see it
 LAYERS = "/run/.layers"
+QEMU_CAPABILITIES = "/var/cache/libvirt/qemu/capabilities"
+PROBED = "/usr/share/lab/qemu"  # what tests/lab/probe-qemu has kept of that folder
+AUTHORITIES = "/etc/ssl/certs/ca-certificates.crt"
 
 
 def owner_ids(user):
@@ -133,9 +136,27 @@ def own_kernel_files():
         kernel.mount("tmpfs", "/sys/power", "tmpfs", kernel.MS_RDONLY)
 
 
+def first_authority() -> str:
+    """A node keeps one of the public CAs, because virt-install of Debian 13 does not start without any."""
+    try:
+        with open(AUTHORITIES) as file:
+            first, end, _ = file.read(8192).partition("-----END CERTIFICATE-----\n")
+    except FileNotFoundError:
+        return ""
+    return first + end if end else ""
+
+
+def copy_files(source: str, target: str) -> None:
+    os.makedirs(target)
+    for name in os.listdir(source):
+        with open(f"{source}/{name}", "rb") as old, open(f"{target}/{name}", "wb") as new:
+            new.write(old.read())
+
+
 def own_folders(logs=None):
     """What a host keeps to itself, as it is at a first boot. logs: a descriptor of what becomes
     /var/log (else a tmpfs)."""
+    authority = first_authority()
     if logs is None:
         tmpfs("/var/log")
     else:
@@ -146,6 +167,11 @@ def own_folders(logs=None):
         make_folder(path, mode, user)
     for path, mode, user in FOLDERS:
         make_folder(path, mode, user)
+    if os.path.isdir(PROBED):
+        copy_files(PROBED, QEMU_CAPABILITIES)
+    if authority:
+        with open(AUTHORITIES, "w") as file:
+            file.write(authority)
 
 
 def build(layers=(), state=None, logs=None):
