@@ -100,7 +100,8 @@ fakes: $(fakes)
 explore: $(B)/explore
 
 # q, not r: of two objects of one name, in two folders, r would keep the second alone.
-$(B)/lib.a: $(objects)
+# LINKED: only these objects (tests/runner/linked_only.py).
+$(B)/lib.a: $(if $(LINKED),$(filter $(LINKED:%=$(B)/obj/%),$(objects)),$(objects))
 $(B)/agents.a: $(agent_objects)
 $(B)/lib.a $(B)/agents.a:
 	@rm -f $@

@@ -68,10 +68,14 @@ def one_command(name: str, words: list[command.Word], evidence: Path, tap: bool 
 
 
 def build(name: str, directory: str, *targets: str, optimized: bool = False) -> Job:
-    words: list[command.Word] = ["make", f"-j{len(os.sched_getaffinity(0))}", f"B={directory}", *targets]
+    """Without targets: the units and the fuzz targets, and only what they link."""
+    words = ["make", f"-j{len(os.sched_getaffinity(0))}", f"B={directory}", *targets]
     if directory == SANITIZED:
         words += ["CC=clang", f"CFLAGS={SANITIZERS.format('-O1' if optimized else '-O0')}"]
-    return Job(name, STATIC, partial(one_command, name, words), COMPILE, variant=" ".join(map(str, words[2:])))
+    variant = " ".join(words[2:])
+    if not targets:
+        words = ["python3", "-B", "tests/runner/linked_only.py", directory, *words, "--silent"]
+    return Job(name, STATIC, partial(one_command, name, [*words]), COMPILE, variant=variant)
 
 
 def xen_image() -> Job:

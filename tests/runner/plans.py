@@ -56,7 +56,7 @@ def _short_fuzzing(built_by: Job) -> list[Job]:
 
 
 def _sanitized_build(is_night: bool) -> Job:
-    targets = [f"{SANITIZED}/units", f"{SANITIZED}/fuzzers", *(["stage"] if is_night else [])]
+    targets = [f"{SANITIZED}/units", f"{SANITIZED}/fuzzers", "stage"] if is_night else []
     return jobs.build("sanitized-build", SANITIZED, *targets, optimized=is_night)
 
 
