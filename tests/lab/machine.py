@@ -56,6 +56,7 @@ def boot(script, lines, console, *devices, memory=MEMORY, turn=0):
     more words for the kernel; turn: see stay(). A node that reboots ends."""
     serial = [f"ssl{number}=null,fd:{fd}" for number, fd in enumerate(lines)]
     command = [PROGRAM, f"mem={memory}M", "seccomp=on", "quiet", "noreboot", f"uml_dir={PLACE}/",
+               "initcall_blacklist=raid6_init,raid6_select_algo",  # a benchmark, and most of the time of a boot
                "umid=node", "root=/dev/root", "rootfstype=hostfs", "rootflags=/", "ro",
                "con=null", "con0=null,fd:1", "ssl=null", "ssl-non-raw", *serial, *devices,
                f"init={sys.executable}", "--", "-S", "-E", "-B", f"{PLACE}/code/{script}"]

@@ -28,7 +28,7 @@ xen_guest() { # NAME pv|pvh [KERNELWORD...]
 			  <os>
 			    <type arch='x86_64' machine='$machine'>$type</type>
 			    <kernel>/srv/guest/kernel</kernel><initrd>/srv/guest/initrd</initrd>
-			    <cmdline>console=hvc0 quiet $*</cmdline>
+			    <cmdline>console=hvc0 quiet cryptomgr.notests mitigations=off $*</cmdline>
 			  </os>
 			  <on_poweroff>destroy</on_poweroff>
 			  <on_reboot>${on_reboot-restart}</on_reboot>

@@ -13,7 +13,7 @@ RECURRING="$PACEMAKER META_interval=10000"
 
 setup_file() {
 	export STATE=$BATS_FILE_TMPDIR/state
-	lab --name mir --network 10.98.0 --kind uml --token 3000 --disks 1 up
+	lab --name mir --network 10.98.0 --kind uml --token 3000 --disks 1 --plain a,b,c up
 	drbd_config | prepare_mirror
 	lab wait-online
 }
