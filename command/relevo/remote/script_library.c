@@ -59,8 +59,12 @@ const char *script_definitions(const char *text, struct words *defined)
 		if (!body)
 			continue;
 		words_add(defined, name);
-		definitions = arena_printf("%s%s%s() (\n\tset -e\n%s\n)\n", definitions,
-			script_definitions(body, defined), name, body);
+		/* A reply has dozens of parts, and this function needs no process of its own. */
+		if (strcmp(name, "relevo_part") == 0)
+			definitions = arena_printf("%s%s() {\n%s\n}\n", definitions, name, body);
+		else
+			definitions = arena_printf("%s%s%s() (\n\tset -e\n%s\n)\n", definitions,
+				script_definitions(body, defined), name, body);
 	}
 	return definitions;
 }

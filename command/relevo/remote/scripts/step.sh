@@ -11,7 +11,7 @@ relevo_fail() (
 	exit 1
 )
 
-# NAME [DETAIL]: begins a part of a reply. See reply_part().
+# NAME [DETAIL]: begins a part of a reply. See reply_part(). Hosts run it without a subshell.
 relevo_part() (
 	printf '\1%s\n' "$*"
 )
