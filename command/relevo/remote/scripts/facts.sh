@@ -39,9 +39,9 @@ relevo_hypervisor_facts() (
 # True if the kernel lets a QEMU without privileges use io_uring, and QEMU was built with it.
 # Older kernels charge the rings to the limit of locked memory, which libvirt does not raise.
 relevo_has_io_uring() (
-	printf '%s\n' 5.12 "$(uname -r)" | sort -CV &&
-		! grep -qs '[12]' /proc/sys/kernel/io_uring_disabled &&
-		grep -qs liburing "$(command -v qemu-img)"
+	case $(uname -r) in [0-4].* | 5.[0-9] | 5.[0-9][!0-9]* | 5.1[01] | 5.1[01][!0-9]*) exit 1 ;; esac
+	read -r disabled 2>/dev/null </proc/sys/kernel/io_uring_disabled || disabled=0
+	[ "$disabled" = 0 ] && grep -qs liburing "$(command -v qemu-img)"
 )
 
 relevo_io_uring_facts() (
@@ -55,9 +55,17 @@ relevo_group_facts() (
 	relevo_part groups
 	! command -v vgs >/dev/null ||
 		vgs -o vg_name,vg_uuid,vg_free,vg_extent_size,vg_lock_type --noheadings --nosuffix --units b --separator '|'
+	rows=$(! command -v vgs >/dev/null || vgs -o vg_name,pv_name --noheadings --separator '|') || :
+	set -f
+	IFS='
+'
 	relevo_part hardware
-	! command -v vgs >/dev/null || vgs -o vg_name,pv_name --noheadings --separator '|' | while IFS='|' read -r group disk; do
-		echo "$group|$(relevo_disk_wwns "$disk")"
+	for row in $rows; do
+		echo "${row%%|*}|$(relevo_disk_wwns "${row#*|}")"
+	done
+	relevo_part sectors
+	for row in $rows; do
+		[ ! -b "${row#*|}" ] || echo "${row%%|*}|$(blockdev --getss "${row#*|}")"
 	done
 )
 
@@ -71,27 +79,29 @@ relevo_disk_wwns() (
 # A quorum node may have neither LVM nor DRBD.
 relevo_host_facts() (
 	relevo_forget_lvm_hints
-	set -- --noheadings --nosuffix --units b --separator '|'
 	relevo_part volumes
-	! command -v lvs >/dev/null || lvs -o lv_path,vg_name,lv_size,lv_tags,origin,pool_lv,lv_uuid "$@"
+	! command -v lvs >/dev/null ||
+		lvs -o lv_path,vg_name,lv_size,lv_tags,origin,pool_lv,lv_uuid --noheadings --nosuffix --units b --separator '|'
 	relevo_group_facts
-	relevo_part sectors
-	! command -v vgs >/dev/null || vgs -o vg_name,pv_name "$@" | while IFS='|' read -r group disk; do
-		[ ! -b "$disk" ] || echo "$group|$(blockdev --getss "$disk")"
-	done
 	relevo_part addresses
 	relevo_addresses
 	relevo_hypervisor_facts
 	relevo_io_uring_facts
 	relevo_part states
-	cat /proc/drbd 2>/dev/null || :
-	grep -q '^version: 8' /proc/drbd 2>/dev/null || drbdsetup events2 --now --statistics 2>/dev/null || :
+	states=
+	[ ! -e /proc/drbd ] || states=$(cat /proc/drbd 2>/dev/null) || :
+	[ -z "$states" ] || printf '%s\n' "$states"
+	case $states in
+	'version: 8'*) ;;
+	*) drbdsetup events2 --now --statistics 2>/dev/null || : ;;
+	esac
 	relevo_part module
 	modinfo -F version drbd 2>/dev/null || :
 	relevo_part name
 	uname -n
 	relevo_part ports
-	cat /proc/net/tcp /proc/net/tcp6 2>/dev/null || :
+	# For these files the kernel walks its whole table of connections.
+	ss -Hltn 2>/dev/null || cat /proc/net/tcp /proc/net/tcp6 2>/dev/null || :
 	relevo_part drbd
 	! command -v drbdadm >/dev/null || drbdadm dump-xml
 )
@@ -103,7 +113,7 @@ relevo_guest_facts() (
 	relevo_part version
 	relevo_file_version "$file"
 	relevo_part file
-	cat "$file" 2>/dev/null || :
+	[ ! -e "$file" ] || cat "$file" 2>/dev/null || :
 	relevo_part seed
 	relevo_seed_owner "/var/lib/libvirt/images/$domain-seed.iso"
 	relevo_part bridges
@@ -121,7 +131,10 @@ relevo_guest_facts() (
 	*) timeout 20 virsh -c "$uri" domblkinfo "$domain" --all ;;
 	esac 2>/dev/null || :
 	relevo_part defined
-	timeout 20 virsh -c "$uri" list --all --name --persistent 2>/dev/null || :
+	# Only the file could give the domain another name than the one that libvirt does not know.
+	if [ $code != 1 ] || [ -e "$file" ]; then
+		timeout 20 virsh -c "$uri" list --all --name --persistent 2>/dev/null || :
+	fi
 	for file in "$@" /etc/libvirt/qemu/*.xml /etc/libvirt/libxl/*.xml; do
 		relevo_part other "$file"
 		[ ! -e "$file" ] || cat "$file" 2>/dev/null || :
@@ -141,7 +154,7 @@ relevo_guest_facts() (
 
 # FILE: prints a word that changes whenever the file is written.
 relevo_file_version() (
-	stat -L -c %i-%.9Y "$1" 2>/dev/null || echo none
+	[ -e "$1" ] && stat -L -c %i-%.9Y "$1" 2>/dev/null || echo none
 )
 
 # FILE VERSION

@@ -276,6 +276,7 @@ relevo_image_layers() (
 		printf '%s\n' "$path"
 		if [ "$format" = raw ] || [ ! -e "$path" ]; then break; fi
 		info=$(qemu-img info -U "$path" 2>/dev/null) || break
+		case $info in *'data file: '* | *'backing file: '*) ;; *) break ;; esac
 		printf '%s\n' "$info" | sed -n 's/^ *data file: //p'
 		format=$(printf '%s\n' "$info" | sed -n 's/^backing file format: //p')
 		path=$(printf '%s\n' "$info" | sed -n 's/^backing file: .* (actual path: \(.*\))$/\1/p; t; s/^backing file: //p')

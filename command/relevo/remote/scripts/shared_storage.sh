@@ -6,7 +6,7 @@
 # LVM remembers which disks are physical volumes, and does not notice vgcreate or vgextend on another
 # host. Its next command reads all disks and writes the file again.
 relevo_forget_lvm_hints() (
-	rm -f /run/lvm/hints 2>/dev/null || :
+	[ ! -e /run/lvm/hints ] || rm -f /run/lvm/hints 2>/dev/null || :
 )
 
 # COMMAND...: runs a query that hangs with its storage. Exits with 124 then, and ignores other failures.
