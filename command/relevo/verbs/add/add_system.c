@@ -407,12 +407,19 @@ static void replace_unknown_machine(
 	bool is_q35 = strstr(old, "q35");
 	bool is_i440fx = strncmp(old, "pc-", 3) == 0 || strncmp(old, "rhel", 4) == 0 ||
 			 strcmp(old, "ubuntu") == 0;
-	const char *host = is_q35 || is_i440fx ? guest_find_host_without(&add->guest, old) : NULL;
+	const char *host;
 
-	if (!host)
+	if (!is_q35 && !is_i440fx)
 		return;
 	xml_set(type, "machine", is_q35 ? "q35" : "pc");
 	guest_choose_machine(domain, hosts);
+	if (xml_is(type, "machine", old))
+		return;
+	host = guest_find_host_without(&add->guest, old);
+	if (!host) {
+		xml_set(type, "machine", old);
+		return;
+	}
 	add_note(add, "its machine type becomes %s, because QEMU on '%s' does not have %s",
 		xml_get(type, "machine"), host, old);
 }
