@@ -131,7 +131,7 @@ volumes() { # GROUP/NAME...
 	shop ""
 	mkdir peer
 	sed "s/$UUID/$OTHER_UUID/" /etc/relevo/shop.xml >peer/shop.xml
-	sed -i "s,mount -t tmpfs,mount --bind $WORK/peer /etc/relevo; &," bin/ssh
+	sed -i "s,\$hide ,mount --bind $WORK/peer /etc/relevo; &," bin/ssh
 	refused kvm-02 remove shop
 	refused kvm-02 change shop memory=64M
 	cp /etc/relevo/shop.xml peer/
@@ -394,7 +394,7 @@ allow_list() { # HOST...
 		"$(allow_list kvm-0{1,2,3})<rsc_location id='own' rsc='shop' node='kvm-01' score='-INFINITY'/>" 3
 	mkdir peer
 	sed s/old.raw/new.raw/ /etc/relevo/shop.xml >peer/shop.xml
-	sed -i "s,mount -t tmpfs,mount --bind $WORK/peer /etc/relevo; &," bin/ssh
+	sed -i "s,\$hide ,mount --bind $WORK/peer /etc/relevo; &," bin/ssh
 	plan change shop memory=64M
 	has "$(steps)" $'# on kvm-01\ncp -pL --backup=numbered /etc/relevo/shop.xml /etc/relevo/shop.xml.replaced\nrelevo_replace_private' new.raw
 	lacks "$(steps)" old.raw
@@ -404,7 +404,7 @@ allow_list() { # HOST...
 	shop ""
 	mkdir peer
 	sed 's,<os>,<title>mine</title>&,' /etc/relevo/shop.xml | tee mine.xml >peer/shop.xml
-	sed -i "s,mount -t tmpfs,[ \$2 = kvm-01 ] || mount --bind $WORK/peer /etc/relevo; &," bin/ssh
+	sed -i "s,\$hide ,[ \$2 = kvm-01 ] || mount --bind $WORK/peer /etc/relevo; &," bin/ssh
 	stand_in crm_node 'case $* in --quorum) echo 1 ;; *) uname -n ;; esac'
 	stand_in crm_attribute "CIB_file=$WORK/cib.xml exec /usr/sbin/crm_attribute \"\$@\""
 	stand_in mv "[ -e $WORK/cut ] && [ \$(uname -n) = kvm-01 ] || exec /usr/bin/mv \"\$@\"; kill -9 \$(cat $WORK/cut); exit 1"

@@ -229,7 +229,10 @@ add_bridge() {
 
 @test "a key of any type that is cut off is refused, also beside a whole one" {
 	for type in ecdsa ed25519 rsa; do
-		ssh-keygen -q -t $type -N '' -f $type
+		case $type in
+		rsa) ssh-keygen -q -t rsa -b 1536 -N '' -f rsa ;; # the default size takes up to a second
+		*) ssh-keygen -q -t $type -N '' -f $type ;;
+		esac
 		read -r name key _ <$type.pub
 		for length in 4 20 $((${#key} - 4)); do
 			echo "$name ${key:0:length}" | cat ecdsa.pub - >cut.pub

@@ -27,7 +27,7 @@ setup() {
 	# shellcheck disable=SC2016 # for the stand-in's shell
 	stand_in ssh 'while [ "$1" != -- ]; do [ "$1" != -Oexit ] || exit 0; shift; done
 		echo "$2" >>'"$PWD"'/reached
-		exec unshare -mu sh -c "hostname ${2%%.*}; mount --bind '"$PWD"'/host/$2 /etc/relevo || exit 255; $3"'
+		exec unshare -mu sh -c "echo ${2%%.*} >/proc/sys/kernel/hostname; mount --bind '"$PWD"'/host/$2 /etc/relevo || exit 255; $3"'
 	for tool in cibadmin crm_mon crm_resource; do
 		stand_in $tool "CIB_file=$PWD/cib.xml exec /usr/sbin/$tool \"\$@\""
 	done

@@ -29,7 +29,7 @@ switch_off() { # HOST-NUMBER
 separate_definitions() {
 	mkdir -p elsewhere
 	stand_in ssh "while [ \$1 != -- ]; do [ \$1 != -Oexit ] || exit 0; shift; done
-		exec unshare -mu sh -c \"hostname \$2; mount --bind $WORK/elsewhere /etc/relevo; \$3\""
+		exec unshare -mu sh -c \"echo \$2 >/proc/sys/kernel/hostname; mount --bind $WORK/elsewhere /etc/relevo; \$3\""
 }
 
 volume() { # HOST-NUMBER NAME [TAGS]

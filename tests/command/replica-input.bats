@@ -54,7 +54,7 @@ transition-key='2:5:0:11111111-1111-1111-1111-111111111111'/></lrm_resource></lr
 	resource r0 0 7788 1 2 | tee kvm-02/r0.res >/etc/drbd.d/r0.res
 	printf '%s\n' '/dev/vg/r0|vg|1073741824|||' '/dev/vg/r0.md|vg|37748736|||' | tee volumes-kvm-01 >volumes-kvm-02
 	stand_in ssh "while [ \"\$1\" != -- ]; do [ \"\$1\" != -Oexit ] || exit 0; shift; done
-		exec unshare -mu sh -c \"hostname \$2; mount --bind $WORK/\$2 /etc/drbd.d; \$3\""
+		exec unshare -mu sh -c \"echo \$2 >/proc/sys/kernel/hostname; mount --bind $WORK/\$2 /etc/drbd.d; \$3\""
 	cp /etc/drbd.d/global_common.conf kvm-02
 	cp /etc/drbd.d/global_common.conf kvm-03
 	stand_in ip 'number=$(uname -n | tail -c 2); printf "1: eth inet %s\n" 192.0.2.$number/24 10.0.0.$number/24'

@@ -374,7 +374,7 @@ xen_tools_file() { # NAME [LINE...]
 	use_xen
 	xen_tools_file shop | tee /etc/xen/shop.cfg | sed s/shop-disk/db-disk/ >other.cfg
 	write_cib "$(primitive shop xmfile=/etc/xen/shop.cfg)"
-	sed -i "s|hostname \$2;|& mount --bind $WORK/other.cfg /etc/xen/shop.cfg;|" bin/ssh
+	sed -i "s|/hostname;|& mount --bind $WORK/other.cfg /etc/xen/shop.cfg;|" bin/ssh
 	refused "differs between 'kvm-01' and 'kvm-02'" remove shop
 }
 

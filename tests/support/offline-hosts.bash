@@ -4,6 +4,9 @@
 # into the node under another name, the CIB is a file, and LVM and DRBD's module only list what they are told.
 load "${BASH_SOURCE[0]%/*}/node.bash"
 
+# For a stand-in of ssh: sets $hide to a command that empties /etc/libvirt, if the remote command uses that.
+HIDE_LIBVIRT='case $3 in */etc/libvirt*) hide="mount -t tmpfs none /etc/libvirt;" ;; *) hide= ;; esac'
+
 stand_in() { # NAME BODY
 	printf '#!/bin/sh\n%s\n' "$2" >"$WORK/bin/$1"
 	[ -x "$WORK/bin/$1" ] || chmod +x "$WORK/bin/$1"
@@ -19,6 +22,8 @@ setup_file() {
 	done >/etc/hosts
 	PYTHONPATH=$TESTS/lab python3 -B -c 'import hypervisor; hypervisor.configure("127.0.0.1", 1)'
 	libvirtd --daemon 3>&-
+	rm -rf /etc/xen # KVM hosts, until use_xen
+	qemu-img create -q -f qcow2 "$BATS_FILE_TMPDIR/system.qcow2" 8M
 }
 
 teardown_file() {
@@ -31,17 +36,33 @@ setup() {
 	mkdir -p bin shared /etc/relevo /var/lib/libvirt/images
 	rm -rf /etc/drbd.d/*.res /etc/relevo/* /var/lib/libvirt/images/*
 	echo 'global { usage-count no; }' >/etc/drbd.d/global_common.conf
-	virsh list --all --name | xargs -rn1 virsh -q undefine --nvram
+	if compgen -G '/etc/libvirt/qemu/*.xml' >/dev/null; then
+		virsh list --all --name | xargs -rn1 virsh -q undefine --nvram
+	fi
+	for tool in ssh cibadmin crm_{mon,node,resource} attrd_updater lvs vgs stat scp sync virsh virt-install drbdsetup modinfo; do
+		: >"bin/$tool"
+	done
+	chmod +x bin/* # once, instead of in each stand_in
 	stand_in ssh 'while [ "$1" != -- ]; do [ "$1" != -Oexit ] || exit 0; shift; done
-		exec unshare -mu sh -c "hostname $2; mount -t tmpfs none /etc/libvirt; $3"'
+		'"$HIDE_LIBVIRT"'
+		exec unshare -mu sh -c "echo $2 >/proc/sys/kernel/hostname; $hide $3"'
+	# Each command looks for its VM on each host. libvirt is asked only where it has a domain.
+	stand_in_virsh '*" dumpxml "* | *" list --all --name --persistent")
+		for file in /etc/libvirt/qemu/*.xml /run/libvirt/qemu/*.xml; do
+			[ "$host" != kvm-01 ] || [ ! -e "$file" ] || exec /usr/bin/virsh "$@"
+		done
+		case $* in *" dumpxml "*) exit 1 ;; *) exit 0 ;; esac ;;'
+	# Without a module, the real one would run modprobe each time.
+	stand_in drbdsetup '[ "$1" != events2 ] || exit 20; exec /usr/sbin/drbdsetup "$@"'
 	for tool in cibadmin crm_mon; do
 		stand_in $tool "CIB_file=$WORK/cib.xml exec /usr/sbin/$tool \"\$@\""
 	done
-	stand_in crm_node 'uname -n'
+	stand_in crm_node 'read -r host </proc/sys/kernel/hostname; echo "$host"'
 	stand_in attrd_updater 'exit 78' # there is no such attribute
 	stand_in crm_resource 'case $* in *--locate*) [ -e stopped ] || echo "resource is running on: kvm-01" ;; esac'
 	stand_in lvs "read -r host </proc/sys/kernel/hostname; [ ! -e $WORK/volumes-\$host ] || exec cat $WORK/volumes-\$host"
-	stand_in vgs 'read -r host </proc/sys/kernel/hostname; echo "vg|$host|4398046511104|4194304"'
+	stand_in vgs 'read -r host </proc/sys/kernel/hostname
+		case $* in *pv_name*) ;; *) echo "vg|$host|4398046511104|4194304" ;; esac'
 	stand_in stat 'case $1 in -f) echo nfs ;; *) exec /usr/bin/stat "$@" ;; esac'
 	stand_in scp :
 	stand_in sync :
@@ -51,7 +72,7 @@ setup() {
 		<os><type arch=\"x86_64\" machine=\"q35\">hvm</type></os><cpu mode=\"host-passthrough\"/><devices/></domain>"'
 	use_drbd 8.4.11
 	write_cib
-	qemu-img create -q -f qcow2 system.qcow2 8M
+	cp "$BATS_FILE_TMPDIR/system.qcow2" .
 }
 
 use_drbd() { # VERSION
@@ -61,7 +82,7 @@ use_drbd() { # VERSION
 
 write_cib() { # [RESOURCES [CONSTRAINTS [NODES]]]
 	local nodes states
-	for number in $(seq "${3-2}"); do
+	for ((number = 1; number <= ${3-2}; number++)); do
 		nodes+="<node id='$number' uname='kvm-0$number'/>"
 		states+="<node_state id='$number' uname='kvm-0$number' in_ccm='true' crmd='online' join='member' expected='member'/>"
 	done
@@ -99,9 +120,21 @@ define() { # NAME DEVICES [MORE]
 	hide_domains
 }
 
-# The hosts share one libvirtd, whose domains are those of kvm-01.
+# The hosts share one libvirtd, whose domains are those of kvm-01. Its capabilities are read once per suite.
+stand_in_virsh() { # CASES: of HOST:ARGUMENTS, which run before the real virsh
+	stand_in virsh "saved=$BATS_FILE_TMPDIR/capabilities"'
+		read -r host </proc/sys/kernel/hostname
+		case $host:$* in
+		*":-c qemu:///system domcapabilities --machine q35")
+			[ -e $saved ] || { /usr/bin/virsh "$@" >$saved.$$ && mv $saved.$$ $saved; } || exit
+			exec cat $saved ;;
+		'"$1"'
+		esac
+		exec /usr/bin/virsh "$@"'
+}
+
 hide_domains() {
-	stand_in virsh 'case $(uname -n):$* in kvm-01:* | *domxml* | *domcap* | *net-uuid* | *" uri") exec /usr/bin/virsh "$@" ;; esac'
+	stand_in_virsh 'kvm-01:* | *domxml* | *domcap* | *net-uuid* | *" uri") ;; *) exit 0 ;;'
 }
 
 plan() { # VERB ARGUMENT...

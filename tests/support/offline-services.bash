@@ -17,7 +17,8 @@ with_hosts() { # NODES [VM[=ADDRESS]...]
 	mkdir -p kvm-02 kvm-03
 	ln -sfn /etc/relevo kvm-01
 	stand_in ssh 'while [ "$1" != -- ]; do [ "$1" != -Oexit ] || exit 0; shift; done
-		exec unshare -mu sh -c "hostname $2; mount -t tmpfs none /etc/libvirt; mount --bind '"$WORK"'/$2 /etc/relevo; $3"'
+		'"$HIDE_LIBVIRT"'
+		exec unshare -mu sh -c "echo $2 >/proc/sys/kernel/hostname; $hide mount --bind '"$WORK"'/$2 /etc/relevo; $3"'
 	stand_in crm_node 'case $1 in --quorum) echo 1 ;; *) uname -n ;; esac'
 	stand_in crm_attribute "CIB_file=$WORK/cib.xml exec /usr/sbin/crm_attribute \"\$@\""
 	stand_in crm_resource 'case $* in

@@ -20,8 +20,8 @@ use_xen() {
 	printf '#!/bin/sh\necho xen\n' >/usr/libexec/xen-qemu-system-i386
 	chmod +x /usr/libexec/xen-qemu-system-i386
 	echo pv hvm hap shadow >virt-caps
-	stand_in xl "cd $WORK; host=\$(uname -n)"'
-		! grep -qx "$host" kvm-hosts || exit 1
+	stand_in xl "cd $WORK; read -r host </proc/sys/kernel/hostname"'
+		[ ! -s kvm-hosts ] || ! grep -qx "$host" kvm-hosts || exit 1
 		case $* in
 		info) printf "nr_cpus : 8\ntotal_memory : 65536\nfree_memory : 60000\n" ;;
 		"info virt_caps") cat "virt-caps-$host" 2>/dev/null || cat virt-caps ;;
@@ -30,7 +30,8 @@ use_xen() {
 		shutdown*) echo "$*" >>xl-log; : >xl-running ;;
 		create*) [ -f "$3" ] && echo "$*" >>xl-log ;;
 		esac'
-	stand_in xenstore-ls "cd $WORK"'; [ "$(uname -n)" = kvm-01 ] || exit 0
+	stand_in xenstore-ls "cd $WORK"'; read -r host </proc/sys/kernel/hostname
+		[ "$host" = kvm-01 ] && [ -s xl-running ] || exit 0
 		awk "{ print \"/local/domain/0/backend/vbd/\" NR \"/51712/params = \\\"\" \$2 \"\\\"\" }" xl-running'
 	stand_in xenstore-read "cd $WORK"'; awk -v key="$1" "key == \"/local/domain/\" NR \"/name\" { print \$1 }" xl-running | grep .'
 	stand_in virsh "cd $WORK"'
@@ -43,7 +44,7 @@ use_xen() {
 		*dumpxml*) cat libvirt-running.xml ;;
 		*domblklist*) sed -n "s/.*<source [a-z]*=.\([^\"'\'']*\).*<target dev=.\([a-z0-9]*\).*/ \2   \1/p" libvirt-running.xml ;;
 		*domstate*) echo "shut off" ;;
-		*--persistent*) [ "$(uname -n)" != kvm-01 ] || sed -n "s,.*<name>\(.*\)</name>.*,\1,p" libvirt-defined.xml 2>/dev/null || : ;;
+		*--persistent*) [ ! -e libvirt-defined.xml ] || [ "$(uname -n)" != kvm-01 ] || sed -n "s,.*<name>\(.*\)</name>.*,\1,p" libvirt-defined.xml 2>/dev/null || : ;;
 		esac'
 	stand_in crm_resource 'case $* in *--locate*) echo "resource is NOT running" >&2 ;; esac'
 }
