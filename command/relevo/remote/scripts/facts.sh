@@ -131,10 +131,7 @@ relevo_guest_facts() (
 	*) timeout 20 virsh -c "$uri" domblkinfo "$domain" --all ;;
 	esac 2>/dev/null || :
 	relevo_part defined
-	# Only the file could give the domain another name than the one that libvirt does not know.
-	if [ $code != 1 ] || [ -e "$file" ]; then
-		timeout 20 virsh -c "$uri" list --all --name --persistent 2>/dev/null || :
-	fi
+	timeout 20 virsh -c "$uri" list --all --name --persistent 2>/dev/null || :
 	for file in "$@" /etc/libvirt/qemu/*.xml /etc/libvirt/libxl/*.xml; do
 		relevo_part other "$file"
 		[ ! -e "$file" ] || cat "$file" 2>/dev/null || :
