@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""cib_cache: the layer that puts tests/support/cached-cibadmin in the place of cibadmin."""
+"""cib_cache: the layer that puts tests/support/cached-cibadmin in the place of cibadmin, with cib_schemas."""
 from __future__ import annotations
 
 import contextlib
@@ -8,6 +8,7 @@ import tempfile
 from pathlib import Path
 from typing import Iterator
 
+import cib_schemas
 from suites import ROOT, TESTS
 
 
@@ -21,4 +22,5 @@ def layer() -> Iterator[Path]:
             shutil.copyfile(source, Path(name) / target / "cibadmin")
         for path in Path(name).rglob("*"):
             path.chmod(0o755)
+        cib_schemas.write(Path(name) / "usr/libexec/lab/schemas")
         yield Path(name)

@@ -24,6 +24,40 @@ setup() {
 	run -105 cibadmin --query --xpath //primitive
 }
 
+@test "the rewritten schemas accept and reject the same configurations as the installed ones" {
+	local version directory
+	python3 -B - "$TESTS/support/schema-sample.xml" <<-'END'
+		import itertools, sys, xml.etree.ElementTree as xml
+		tree, numbers = xml.parse(sys.argv[1]), itertools.count()
+		save = lambda: tree.write(f"{next(numbers)}.xml")
+		save()
+		for element in list(tree.iter()):
+		    for name, value in list(element.items()):
+		        for other in ("1 x", "interval", "is_managed"):
+		            element.set(name, other)
+		            save()
+		        del element.attrib[name]
+		        save()
+		        element.set(name, value)
+		    for index, child in enumerate(list(element)):
+		        element.remove(child)
+		        save()
+		        element.insert(index, child)
+	END
+	for version in 3.2 3.9; do
+		for directory in /usr/share/pacemaker /usr/libexec/lab/schemas; do
+			xmllint --noout --relaxng $directory/pacemaker-$version.rng [0-9]*.xml 2>&1 |
+				grep -E '^[0-9]+\.xml (validates|fails)' >"${directory##*/}"
+		done
+		diff pacemaker schemas
+		grep -x '0.xml validates' schemas
+		grep -q fails schemas
+	done
+	sed 's/<resources>/&<unknown\/>/' 0.xml >invalid
+	CIB_file=$PWD/invalid run ! cibadmin --query
+	CIB_file=$PWD/0.xml cibadmin --query
+}
+
 @test "a failed test names the line of the command that has failed, also in a helper" {
 	printf '%s\n' "load '$TESTS/support/node.bash'" 'helper() {' '[[ a = b ]]' 'true' '}' \
 		'@''test one {' 'true' 'helper' 'true' '}' >inner.bats
