@@ -32,8 +32,8 @@ fail() {
 	exit 1
 }
 
-read_setting() { # KEY
-	sed -n "s/^[[:blank:]]*$1=//p" $CONFIG 2>/dev/null | tail -n 1 | tr -d "\"'\r"
+read_setting() { # KEY: its last value, without quotes
+	sed -n "/^[[:blank:]]*$1=/{s///; s/[\"'\r]//g; h;}; \${g; /./p;}" $CONFIG 2>/dev/null || :
 }
 
 # A power cut leaves the old file or the new one.
