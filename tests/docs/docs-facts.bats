@@ -4,6 +4,7 @@
 # docs-facts: each command, option, path, name and default of the manual is compared with what has it: a
 # program's help, its metadata, a file. statements.py and defaults.py find them, whatever the wording around them.
 load ../support/node.bash
+load ../support/schemas.bash
 
 setup() {
 	cd "$TESTS/.."
