@@ -19,6 +19,11 @@ setup_file() {
 	ip link add sites up type bridge
 	ip address add 192.0.2.1/24 dev sites
 	ip address add 198.51.100.1/24 dev sites
+	for n in 1 2 3 4; do # the hosts that ssh reaches
+		touch /run/{net,uts}-$n
+		unshare --net=/run/net-$n --uts=/run/uts-$n sh -ec "hostname kvm-0$n; ip link add sites up type bridge
+			ip address add 192.0.2.$n/24 dev sites; ip address add 198.51.100.$n/24 dev sites"
+	done
 }
 
 setup() {
@@ -33,11 +38,9 @@ setup() {
 	PATH=$PWD/bin:$PATH
 	# Only kvm-02 is in the cluster, if there is one.
 	stand_in ssh 'while [ "$1" != -- ]; do shift; done
-		n=$(echo "$2" | sed "s/.*-0\(.\).*/\1/; s/.*\.//")
-		exec unshare -mnu sh -c "hostname kvm-0$n
+		case $2 in *-0?*) n=${2##*-0} && n=${n%"${n#?}"} ;; *) n=${2##*.} ;; esac
+		exec nsenter --net=/run/net-$n --uts=/run/uts-$n unshare -m sh -c "
 			[ $n = 2 -a -e '"$PWD"'/cib.xml ] || mount -t tmpfs none /etc/corosync
-			ip link add sites up type bridge
-			ip address add 192.0.2.$n/24 dev sites; ip address add 198.51.100.$n/24 dev sites
 			export SSH_CONNECTION=\"192.0.2.1 40000 192.0.2.$n 22\"; eval \"\$0\"" "${3-}"'
 	for name in fence_socket drbdadm drbdsetup lvs vgs libvirtd virsh haproxy corosync-qnetd-tool; do
 		stand_in $name 'exit 0'

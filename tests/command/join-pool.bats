@@ -29,27 +29,27 @@ teardown_file() {
 
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
-	export WORK=$PWD PATH=$PWD/bin:$PATH DRBD_DRIVER_VERSION_OVERRIDE=8.4.11
+	export HOST=h1 WORK=$PWD PATH=$PWD/bin:$PATH DRBD_DRIVER_VERSION_OVERRIDE=8.4.11
 	mkdir -p bin shared local host/h{1..6}/{relevo,images,net/br0,drbd,corosync}
 	for i in {1..6}; do echo 'global { usage-count no; }' >"host/h$i/drbd/global_common.conf"; done
-	stand_in on 'cd $WORK/host/$1 && exec unshare -mu sh -ec "hostname $1; mount --bind relevo /etc/relevo
+	stand_in on 'cd $WORK/host/$1 && export HOST=$1 && exec unshare -mu sh -ec "hostname $1; mount --bind relevo /etc/relevo
 		mount --bind images /var/lib/libvirt/images; mount --bind net /sys/class/net; mount --bind drbd /etc/drbd.d
 		mount --bind corosync /etc/corosync; cd $WORK; SSH_CONNECTION=\"192.0.2.1 1 192.0.2.${1#h} 22\" exec sh -c \"\$0\"" "$2"'
 	stand_in ssh 'case $1 in -*) while [ "$1" != -- ]; do shift; done; shift ;; esac
 		host=$1; shift; echo $host >>$WORK/calls; exec on $host "$*"'
-	stand_in ip 'echo "2: eth0 inet 192.0.2.$(uname -n | tr -d h)/24 scope global eth0"'
+	stand_in ip 'echo "2: eth0 inet 192.0.2.${HOST#h}/24 scope global eth0"'
 	for tool in cibadmin crm_mon; do
 		stand_in $tool "echo $tool \$1 >>\$WORK/calls; CIB_file=\$WORK/cib.xml exec /usr/sbin/$tool \"\$@\""
 	done
 	stand_in crm_simulate 'case " $* " in *" --live-check "*) export CIB_file=$WORK/cib.xml ;; esac; exec /usr/sbin/crm_simulate "$@"'
-	stand_in crm_node '[ "$1" = --list ] || uname -n'
-	stand_in stat 'case $* in *shared/*) [ -e $WORK/unmounted-$(uname -n) ] && echo xfs || echo nfs ;; *) echo xfs ;; esac'
-	stand_in vgs 'uuid=$(cat $WORK/uuid-$(uname -n) 2>/dev/null || echo shared-uuid)
-		[ ! -e $WORK/unplugged-$(uname -n) ] || exit 0
+	stand_in crm_node '[ "$1" = --list ] || echo $HOST'
+	stand_in stat 'case $* in *shared/*) [ -e $WORK/unmounted-$HOST ] && echo xfs || echo nfs ;; *) echo xfs ;; esac'
+	stand_in vgs 'uuid=shared-uuid; [ ! -e $WORK/uuid-$HOST ] || read -r uuid <$WORK/uuid-$HOST
+		[ ! -e $WORK/unplugged-$HOST ] || exit 0
 		case $* in *pv_name*) echo "san|/dev/lun" ;; *vg_free*) echo "san|$uuid|4398046511104|4194304" ;; *vg_uuid*) echo "  $uuid" ;; esac'
-	stand_in lsblk 'echo disk $(cat $WORK/wwn-$(uname -n) 2>/dev/null)'
-	stand_in lvs '[ "$(uname -n)" != h1 ] || echo "/dev/san/r0|san|8388608|||"'
-	stand_in drbdadm 'case $1 in dstate) [ $(uname -n) = h1 ] && echo UpToDate/DUnknown ;; *) exec /usr/sbin/drbdadm "$@" ;; esac'
+	stand_in lsblk '[ ! -e $WORK/wwn-$HOST ] || read -r wwn <$WORK/wwn-$HOST; echo disk $wwn'
+	stand_in lvs '[ "$HOST" != h1 ] || echo "/dev/san/r0|san|8388608|||"'
+	stand_in drbdadm 'case $1 in dstate) [ $HOST = h1 ] && echo UpToDate/DUnknown ;; *) exec /usr/sbin/drbdadm "$@" ;; esac'
 	stand_in blockdev 'echo 8388608'
 	stand_in modinfo 'echo 8.4.11'
 	for tool in fence_socket drbdsetup sync; do stand_in $tool :; done
@@ -97,12 +97,13 @@ property() { # NAME VALUE
 
 # Makes h1 to hCOUNT the members, and lets the cluster do what it plans.
 settle() { # COUNT
-	local i nodes=''
+	local i nodes='' members='' states=''
 	for ((i = 1; i <= $1; i++)); do
 		nodes+="node {\nname: h$i\nnodeid: $i\nring0_addr: 192.0.2.$i\n}\n"
-		cibadmin --modify --allow-create --xml-text "<cib><configuration><nodes><node id='$i' uname='h$i'/></nodes></configuration>
-			<status><node_state id='$i' uname='h$i' in_ccm='true' crmd='online' join='member' expected='member'/></status></cib>"
+		members+="<node id='$i' uname='h$i'/>"
+		states+="<node_state id='$i' uname='h$i' in_ccm='true' crmd='online' join='member' expected='member'/>"
 	done
+	cibadmin --modify --allow-create --xml-text "<cib><configuration><nodes>$members</nodes></configuration><status>$states</status></cib>"
 	for ((i = 1; i <= $1; i++)); do
 		printf 'totem {\nversion: 2\nconfig_version: 7\ncluster_name: office\n}\nnodelist {\n%b}\nquorum {\nprovider: corosync_votequorum\n}\n' \
 			"$nodes" >"host/h$i/corosync/corosync.conf"

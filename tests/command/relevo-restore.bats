@@ -10,6 +10,8 @@ load ../support/offline-cluster.bash
 
 setup_file() {
 	start_libvirtd
+	write_disk "$IDLE" "$BATS_FILE_TMPDIR/disk"
+	qemu-img convert -f raw -O qcow2 -c "$BATS_FILE_TMPDIR"/{disk,hda.qcow2}
 }
 
 teardown_file() {
@@ -20,19 +22,21 @@ setup() {
 	export OCF_RESKEY_config=$BATS_TEST_TMPDIR/guest.xml
 	disk=$BATS_TEST_TMPDIR/disk
 	backup=$BATS_TEST_TMPDIR/guest-20261220T104230Z
+	write_disk() { cp "$BATS_FILE_TMPDIR/disk" "$2"; } # for guest_with
 	guest_with $IDLE "<interface type='user'><mac address='52:54:00:77:00:70'/></interface>"
 	mkdir "$backup"
-	qemu-img convert -f raw -O qcow2 -c "$disk" "$backup/hda.qcow2"
-	cp "$OCF_RESKEY_config" "$backup"
+	cp "$BATS_FILE_TMPDIR/hda.qcow2" "$OCF_RESKEY_config" "$backup"
 	(cd "$backup" && sha256sum -- * >SHA256SUMS)
 }
 
 teardown() {
-	local name
-	for name in $(virsh list --all --name); do
-		virsh undefine "$name" --keep-nvram
+	local file
+	for file in /etc/libvirt/qemu/*.xml; do
+		file=${file##*/}
+		[ "$file" = '*.xml' ] || virsh undefine "${file%.xml}" --keep-nvram
 	done
 	rm -f /etc/drbd.d/db.res /var/lib/pacemaker/cib/cib.xml
+	[ -e "$disk.device" ] || return 0
 	! mountpoint -q "$BATS_TEST_TMPDIR/mount" || umount "$BATS_TEST_TMPDIR/mount" # frees the disk
 	losetup -j "$disk.device" | cut -d: -f1 | xargs -r -n 1 losetup -d
 }
@@ -43,13 +47,10 @@ sum_backup() {
 
 # Changes its XML.
 change_backup() { # FROM TO
-	python3 - "$backup/guest.xml" "$@" <<-'PY'
-		import pathlib, sys
-		file = pathlib.Path(sys.argv[1])
-		text = file.read_text()
-		assert sys.argv[2] in text, text
-		file.write_text(text.replace(sys.argv[2], sys.argv[3], 1))
-	PY
+	local text
+	text=$(<"$backup/guest.xml")
+	[[ $text == *"$1"* ]] || fail "no '$1' in: $text" || return
+	printf '%s\n' "${text%%"$1"*}$2${text#*"$1"}" >"$backup/guest.xml"
 	sum_backup
 }
 

@@ -2,8 +2,9 @@
 # offline-cluster: Pacemaker's real tools answer from a file, as if a cluster ran on this node.
 
 offline_cluster() {
-	local tool
-	python3 -B "$TESTS/support/cib.py" empty "$(uname -n)" >"$BATS_TEST_TMPDIR/cib.xml"
+	local tool empty=$BATS_FILE_TMPDIR/empty-cib.xml
+	[ -e "$empty" ] || python3 -B "$TESTS/support/cib.py" empty "$(uname -n)" >"$empty"
+	cp "$empty" "$BATS_TEST_TMPDIR/cib.xml"
 	mkdir -p "$BATS_TEST_TMPDIR/bin"
 	for tool in cibadmin crm_mon; do
 		printf '#!/bin/sh\nCIB_file=%s exec %s "$@"\n' "$BATS_TEST_TMPDIR/cib.xml" "$(command -v $tool)" \
