@@ -4,7 +4,6 @@
 # docs-facts: each command, option, path, name and default of the manual is compared with what has it: a
 # program's help, its metadata, a file. statements.py and defaults.py find them, whatever the wording around them.
 load ../support/node.bash
-load ../support/schemas.bash
 
 setup() {
 	cd "$TESTS/.."
@@ -12,7 +11,12 @@ setup() {
 }
 
 stated() { # KIND
-	python3 -B "$TESTS/support/statements.py" "$1"
+	local file=$BATS_FILE_TMPDIR/stated-$1
+	if [ ! -e "$file" ]; then
+		python3 -B "$TESTS/support/statements.py" "$1" >"$file.new" || return
+		mv "$file.new" "$file"
+	fi
+	cat "$file"
 }
 
 # Commands
@@ -70,8 +74,10 @@ check_commands() {
 		PATH=$PATH:/usr/lib/drbd type "$program" >/dev/null 2>&1 || { echo "no program $program"; continue; }
 		[ "$verb$option" != -- ] || continue
 		help=$BATS_TEST_TMPDIR/${program//\//_}.$verb
-		[ -e "$help" ] || help_of "$program" "$verb" >"$help"
-		[ "$verb" = - ] || grep -v '^error:\|^relevo:' "$help" | grep -qwF -- "$verb" || echo "$program has no verb $verb"
+		if [ ! -e "$help" ]; then
+			help_of "$program" "$verb" >"$help"
+			[ "$verb" = - ] || grep -v '^error:\|^relevo:' "$help" | grep -qwF -- "$verb" || echo "$program has no verb $verb"
+		fi
 		[[ $option = - || $option = --help && -s $help ]] || has_option "$help" "$option" || echo "$program $verb has no option $option"
 	done | sort -u
 }
