@@ -4,7 +4,6 @@
 # capacity: what relevo status, drain and doctor say about memory, zones and sites. The CIB is a file, and
 # Pacemaker's scheduler carries out the actions after each change.
 load ../support/simulated-cluster.bash
-load ../support/schemas.bash
 
 @test "status names a VM that does not fit although the sum of free memory would suffice" {
 	host a 8

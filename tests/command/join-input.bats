@@ -4,7 +4,6 @@
 # join-input: relevo join on hosts and clusters that others have set up. Nothing is started here: ssh leads
 # back into this node under another name, and Pacemaker's tools read a file. relevo-join has real hosts.
 load ../support/node.bash
-load ../support/schemas.bash
 
 SOCKETS='--fence=kvm-01: fence_socket port=1; kvm-02: fence_socket port=2'
 CONF=/etc/corosync/corosync.conf

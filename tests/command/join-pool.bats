@@ -6,7 +6,6 @@
 # interfaces in host/hN. The suite zones has real hosts.
 # shellcheck disable=SC2016,SC2030,SC2031 # stand-ins have their own shell, and each test its own CIB
 load ../support/node.bash
-load ../support/schemas.bash
 load ../support/certificates.bash
 
 stand_in() { # NAME BODY

@@ -4,7 +4,6 @@
 # recover-choice: which host's data relevo recover discards after a split brain, and for which services.
 # The suite operations has real DRBD.
 load ../support/replicas.bash
-load ../support/schemas.bash
 
 all_have() { # HOST FILE...: the data that this host had
 	[ "$(head -qn1 "${@:2}" | sort -u)" = "$1" ] || fail "$(head -n1 "${@:2}")"

@@ -4,7 +4,6 @@
 # relevo-backup: `relevo backup` copies the disks of a guest that runs, as they are at one moment, and
 # `relevo restore` brings the guest back. With a real libvirtd and qemu.
 load ../support/node.bash
-load ../support/schemas.bash
 load ../support/guests.bash
 load ../support/offline-cluster.bash
 

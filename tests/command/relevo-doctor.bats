@@ -4,7 +4,6 @@
 # relevo-doctor: makes each mistake in a configuration that is shipped, sees it found, types the command that
 # the finding names, and sees it mended; and finds nothing in the shipped ones. No cluster runs here.
 load ../support/node.bash
-load ../support/schemas.bash
 
 DEMO=$EXAMPLES
 CIB="python3 -B $TESTS/support/cib.py"

@@ -4,7 +4,6 @@
 # relevo-restore: where `relevo restore` writes the disks of a backup, and where not. With a real libvirtd,
 # and a backup as `relevo backup` makes it; relevo-backup.bats has both with a guest that runs.
 load ../support/node.bash
-load ../support/schemas.bash
 load ../support/guests.bash
 load ../support/offline-cluster.bash
 

@@ -4,7 +4,6 @@
 # relevo: its words for a person, and what status and metrics say of a cluster that pacemaker's tools
 # read from a file. relevo-cluster.bats has a real one.
 load ../support/node.bash
-load ../support/schemas.bash
 
 ROOT=$TESTS/..
 CIB="python3 -B $TESTS/support/cib.py"

@@ -4,7 +4,6 @@
 # serve: relevo serve, and what change, add and remove do with a service (offline-services.bash). The suite
 # serve-cluster has a running cluster.
 load ../support/offline-services.bash
-load ../support/schemas.bash
 load ../support/interrupt.bash
 load ../support/certificates.bash
 

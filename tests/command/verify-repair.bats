@@ -4,7 +4,6 @@
 # verify-repair: what relevo verify concludes, and which replica --overwrite invalidates. A file that ends
 # early plays a disk with a read error. The suite operations has real DRBD.
 load ../support/replicas.bash
-load ../support/schemas.bash
 
 OPTIONS='--yes --rate=10G --settle=30ms'
 

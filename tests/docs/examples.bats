@@ -4,7 +4,6 @@
 # examples: the configurations in docs/examples that people copy. That crm's and pcs's file of each say the same, and
 # what pacemaker's scheduler makes of them when a site is lost, drained, or back; no cluster runs here.
 load ../support/node.bash
-load ../support/schemas.bash
 
 DEMO=$EXAMPLES
 CIB="python3 -B $TESTS/support/cib.py"

@@ -3,7 +3,6 @@
 # in: node
 # fence-peer-batch: requests to the helper `constraint` that wait at the same time share their reads of the CIB.
 load ../support/stand-in-drbd.bash
-load ../support/schemas.bash
 
 setup_file() {
 	install_stand_ins

@@ -5,7 +5,6 @@
 # and the kernel call it. The CIB is a file that the real cibadmin changes; drbdsetup's lines have the
 # form of 9.2.16. What DRBD does with the answers is in conn_try_outdate_peer() of its drbd_nl.c.
 load ../support/node.bash
-load ../support/schemas.bash
 load ../support/drbd9.bash
 
 HANDLER=/usr/lib/drbd/mirror-fence-peer

@@ -4,7 +4,6 @@
 # fence-peer: the handler's part in the CIB, by the real cibadmin on CIBs of pacemaker 2.0, 2.1 and
 # 3 in files; and what the handler answers when DRBD or the cluster is not there.
 load ../support/node.bash
-load ../support/schemas.bash
 load ../support/drbd9.bash
 
 HANDLER=/usr/lib/drbd/mirror-fence-peer

@@ -11,6 +11,8 @@ from typing import Iterator
 import cib_schemas
 from suites import ROOT, TESTS
 
+SCHEMAS = "/usr/libexec/lab/schemas"
+
 
 @contextlib.contextmanager
 def layer() -> Iterator[Path]:
@@ -22,5 +24,5 @@ def layer() -> Iterator[Path]:
             shutil.copyfile(source, Path(name) / target / "cibadmin")
         for path in Path(name).rglob("*"):
             path.chmod(0o755)
-        cib_schemas.write(Path(name) / "usr/libexec/lab/schemas")
+        cib_schemas.write(Path(name + SCHEMAS))
         yield Path(name)

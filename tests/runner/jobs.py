@@ -141,6 +141,7 @@ def _bats(item: Suite, directory: str, options: list[str], evidence: Path, **var
     with contextlib.ExitStack() as stack:
         if item.node == "ns":
             words = ["--overlay", stack.enter_context(cib_cache.layer()), *words]
+            variables["PCMK_schema_directory"] = cib_cache.SCHEMAS
         return _run_bats(item, in_node(directory, *words, kind=item.node) if item.node else words, evidence, variables)
 
 

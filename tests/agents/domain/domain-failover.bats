@@ -3,7 +3,6 @@
 # in: node
 # domain-failover: what the agents do and postpone in a failover, and which replicas they refuse. stale-data has real DRBD.
 load ../../support/stand-in-drbd.bash
-load ../../support/schemas.bash
 
 FOLLOWING="cs:Connected ro:Secondary/Primary ds:UpToDate/UpToDate"
 

@@ -7,7 +7,6 @@
 # module 9.2.16 on the nodes a, b and c: the events, and of some states "status --json" and "show", too;
 # recorded/drbd9.1 has the same of a module 9.1.23.
 load ../../support/node.bash
-load ../../support/schemas.bash
 load ../../support/drbd9.bash
 
 STORIES=$TESTS/fakes/three-nodes
