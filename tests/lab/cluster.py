@@ -18,6 +18,11 @@ PROGRAMS = ("corosync", "corosync-cmapctl", "pacemakerd", "crm_mon")
 FEATURE_SET = "3.16.1"
 SCHEMA = 9  # pacemaker-3.9
 FENCING = "fencing"
+LOG = Path("/var/log/corosync/corosync.log")
+PID_FILE = Path("/run/corosync.pid")
+# Corosync's main thread spins on a lock of its logging thread, which has a lower real-time priority. When
+# several start at once, they occupy all CPUs for a second. So the priority comes later, and for all threads.
+WITHOUT_REAL_TIME = ("nice", "-n", "-20", "setpriv", "--bounding-set", "-sys_nice")
 DAEMON_ENVIRONMENT = {"PCMK_logfacility": "none"}  # its own file is enough; syslog is for agents
 
 
@@ -70,6 +75,7 @@ def corosync_conf(config):
 	crypto_hash: none
 	token: {token}
 	token_coefficient: 0
+	seqno_unchanged_const: 8
 	consensus: {config["consensus_ms"] or token * 12 // 10}{fast_totem(token) if token < 1000 else links}
 }}
 nodelist {{{members}
@@ -82,7 +88,7 @@ logging {{
 	to_syslog: no
 	to_stderr: no
 	to_logfile: yes
-	logfile: /var/log/corosync/corosync.log
+	logfile: {LOG}
 	timestamp: hires
 }}
 """
@@ -153,11 +159,13 @@ def configure(config):
     os.chown(path, *tree.owner_ids("hacluster"))
 
 
-def members():
-    """How many nodes corosync sees here; None while it doesn't answer yet."""
-    done = subprocess.run(["corosync-cmapctl", "runtime.members."], text=True,
-                          stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
-    return done.stdout.count("= joined") if done.returncode == 0 else None
+def members(offset: int) -> int:
+    """The size of the last membership that Corosync has logged after the offset, or 0. The log is read
+    because each connection of a tool costs Corosync several megabytes of shared memory."""
+    with open(LOG, "rb") as log:
+        log.seek(offset)
+        sizes = re.findall(rb"\[QUORUM\] Members\[(\d+)\]", log.read())
+    return int(sizes[-1]) if sizes else 0
 
 
 def within_reach(config):
@@ -166,23 +174,21 @@ def within_reach(config):
     return len(there) if socket.gethostname() in there else 1
 
 
-def await_members(config):
+def await_members(config, offset):
     """Pacemaker is started when corosync answers (before that it would sleep a second) and, if
     that happens soon, when it sees every node within reach: the first DC fences the unseen.
-    Kernels of their own may be ready half a minute apart. It is not asked all the time: an answer
-    takes 0.1 s of CPU in a node of kind uml."""
+    Kernels of their own may be ready half a minute apart."""
     slow = config["kind"] == "uml"
     answer = time.monotonic() + (120 if slow else 20)
     patience = time.monotonic() + (60 if slow else 3) + 2 * config["token_ms"] / 1000
     while True:
-        asked = time.monotonic()
-        seen = members()
+        seen = members(offset)
         now = time.monotonic()
-        if seen is None and now > answer:
+        if not seen and now > answer:
             raise RuntimeError("corosync does not answer (see corosync/corosync.log here)")
-        if seen is not None and (now > patience or seen >= within_reach(config)):
+        if seen and (now > patience or seen >= within_reach(config)):
             return
-        time.sleep(max(0.02, 3 * (now - asked)))
+        time.sleep(0.1)
 
 
 def start(config):
@@ -190,8 +196,13 @@ def start(config):
     if config.get("sbd"):
         subprocess.run(["setsid", "--fork", "relevo-tiebreak"], check=True)  # as relevo join enables it
         sbd.await_uptime(config["sbd"])
-    subprocess.run(["corosync"], check=True)
-    await_members(config)
+    LOG.touch()
+    offset = LOG.stat().st_size  # the log outlives a power cut
+    shares_cpus = config["kind"] == "ns"
+    subprocess.run([*(WITHOUT_REAL_TIME if shares_cpus else ()), "corosync"], check=True)
+    await_members(config, offset)
+    if shares_cpus:  # like Corosync, go on if the machine does not permit it
+        subprocess.run(["chrt", "--all-tasks", "--rr", "--pid", "99", PID_FILE.read_text().strip()])
     os.environ.update(DAEMON_ENVIRONMENT)
     if config.get("sbd"):
         os.environ.update(sbd.start())
