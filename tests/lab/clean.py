@@ -8,7 +8,6 @@ import contextlib
 import subprocess
 import time
 import xml.etree.ElementTree as ElementTree
-from typing import Any
 
 import cluster
 import waits
@@ -73,10 +72,10 @@ def _power(lab: Lab) -> None:
                 return
         if waited > REST_SECONDS:
             raise NotClean(f"not all nodes are online: {'; '.join(missing)}")
-        time.sleep(0.3)
+        time.sleep(waits.PAUSE_SECONDS)
 
 
-def seed(config: dict[str, Any]) -> str:
+def seed(config: dict) -> str:
     """The first configuration, of a cluster that knows its nodes by now."""
     root = ElementTree.fromstring(cluster.cib_xml(config))
     configuration = root.find("configuration")
@@ -139,11 +138,12 @@ def clean(lab: Lab) -> None:
     lab.repair_network()
     _power(lab)
     _configure(lab, first)
-    for node in lab.config["nodes"] + ["client"]:
-        if remains(_said(lab, node, "sh", "-c", LOOK)):
-            lab.kill(node)
-    _power(lab)
-    _await_rest(lab, first)
+    unclean = [node for node in lab.config["nodes"] + ["client"] if remains(_said(lab, node, "sh", "-c", LOOK))]
+    for node in unclean:
+        lab.kill(node)
+    if unclean:
+        _power(lab)
+        _await_rest(lab, first)
     for node in lab.config["nodes"] + ["client"]:
         _said(lab, node, "sh", "-c", FORGET)
         left = remains(_said(lab, node, "sh", "-c", LOOK))

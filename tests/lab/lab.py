@@ -486,7 +486,7 @@ class Lab:
             if now - began > timeout:
                 raise LabError(f"not online after {timeout:g} s: {'; '.join(missing)} "
                                f"(see {self.path}/log)")
-            time.sleep(max(0.05, 3 * (now - looked)))  # a look may cost the node much
+            time.sleep(max(0.5, 3 * (now - looked)))  # a look may cost the node much
 
     def missing(self, wanted):
         """What there is still to wait for, in words."""

@@ -8,7 +8,7 @@ from __future__ import annotations
 import subprocess
 import time
 import xml.etree.ElementTree as ElementTree
-from typing import Callable, Sequence
+from collections.abc import Callable, Sequence
 
 import online
 from lab import Lab, LabError
@@ -16,7 +16,7 @@ from lab import Lab, LabError
 CLUSTER_SECONDS = 240
 GONE_SECONDS = 80
 USABLE_SECONDS = {"ns": 30, "uml": 120, "xen": 120, "booted": 120}
-PAUSE_SECONDS = 0.2
+PAUSE_SECONDS = 0.5
 SETTLE_SECONDS = 0.3  # the controller may still be idle just after a change
 NO_CONTROLLER = 3
 # Without a controller crmadmin (2.1.5) retries for ever, and takes a CPU for that.
