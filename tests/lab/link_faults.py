@@ -2,11 +2,12 @@
 """link_faults: packet loss and delay between the ports of the lab's switches. Runs in the building.
 A path is one direction between two ports of one link. The carrier stays up, as it does when the
 fault is in a distant switch, and a fault outlives a power cut of the nodes."""
+from __future__ import annotations
+
 import itertools
 import subprocess
 import time
-from dataclasses import dataclass
-from typing import Iterator, Optional
+from collections.abc import Iterator
 
 import tree
 import wire
@@ -15,14 +16,11 @@ DELAY_LINE = "delay_line"  # the program in the lab's directory
 Path = tuple[str, str]  # the names of two ports: from, to
 
 
-@dataclass
-class Delay:
-    number: int  # the mark of its packets
-    relay: "subprocess.Popen[str]"
-
-    @property
-    def tap(self) -> str:
-        return f"delay.{self.number}"
+class Delay:  # not a dataclass, because that import would slow down every call of the lab
+    def __init__(self, number: int, relay: subprocess.Popen[str]) -> None:
+        self.number = number  # the mark of its packets
+        self.relay = relay
+        self.tap = f"delay.{number}"
 
 
 def host_pairs(selection: str, hosts: list[str]) -> list[tuple[str, str]]:
@@ -49,7 +47,7 @@ class Faults:
         self.numbers = itertools.count(1)
         self.is_used = False
 
-    def paths(self, selection: str, link: Optional[str]) -> list[Path]:
+    def paths(self, selection: str, link: str | None) -> list[Path]:
         found = [(wire.port(source, name), wire.port(target, name))
                  for source, target in host_pairs(selection, list(self.links))
                  for name in self.links[source] if name in self.links[target] and link in (None, name)]
@@ -58,16 +56,16 @@ class Faults:
         self.is_used = True
         return found
 
-    def lose(self, selection: str, percent: str, link: Optional[str] = None) -> None:
+    def lose(self, selection: str, percent: str, link: str | None = None) -> None:
         self.losses.update(dict.fromkeys(self.paths(selection, link), float(percent)))
         self.apply()
 
-    def pause(self, selection: str, seconds: str, link: Optional[str] = None) -> None:
+    def pause(self, selection: str, seconds: str, link: str | None = None) -> None:
         """The kernel ends the pause, so a busy machine does not prolong it."""
         self.pauses.update(dict.fromkeys(self.paths(selection, link), time.monotonic() + float(seconds)))
         self.apply()
 
-    def delay(self, selection: str, ms: str, link: Optional[str] = None) -> None:
+    def delay(self, selection: str, ms: str, link: str | None = None) -> None:
         paths = self.paths(selection, link)
         replaced = [self.delays.pop(path) for path in paths if path in self.delays]
         for path in paths if float(ms) else ():

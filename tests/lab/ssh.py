@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import os
 import subprocess
-import tempfile
 from pathlib import Path
 
 PROGRAMS = ["ssh", "sshd", "ssh-keygen"]
@@ -28,6 +27,7 @@ KexAlgorithms curve25519-sha256
 
 def make_key() -> dict[str, str]:
     """By the endings of its files."""
+    import tempfile  # here, because each node and each call of the lab imports this module
     with tempfile.TemporaryDirectory() as folder:
         key = Path(folder, "key")
         subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "lab", "-f", key],
