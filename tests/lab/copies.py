@@ -13,7 +13,7 @@ PAUSE_SECONDS = 0.1
 
 def cmdline(pid):
     try:
-        with open(f"/proc/{pid}/cmdline", "rb") as file:
+        with open(f"/proc/{pid}/cmdline", "rb", buffering=0) as file:
             return file.read().decode(errors="replace").split("\0")
     except OSError:
         return []
@@ -28,16 +28,26 @@ def age(pid):
         return None
 
 
-def look(uuids):
+def processes() -> set[str]:
+    return set(filter(str.isdigit, os.listdir("/proc")))
+
+
+def look(uuids, pids=None):
     """{uuid: [(start, pid, was started to take over)]}"""
     found = {uuid: [] for uuid in uuids}
-    for pid in filter(str.isdigit, os.listdir("/proc")):
+    for pid in processes() if pids is None else pids:
         words = cmdline(pid)
         uuid = words[words.index("-uuid") + 1] if "-uuid" in words[:-1] else None
         start = age(pid) if uuid in found else None
         if start is not None:
             found[uuid].append((start, pid, "-incoming" in words))
     return {uuid: sorted(copies) for uuid, copies in found.items()}
+
+
+def is_other(pid: str) -> bool:
+    """Neither a guest nor a child of libvirtd that is about to become one."""
+    words = cmdline(pid)
+    return "-uuid" not in words and "libvirtd" not in "".join(words[:1])
 
 
 def judge(copies):
@@ -49,8 +59,12 @@ def judge(copies):
 def main(uuids):
     before = {}
     at_once_before = 0
+    # Most processes are older than this one and are no QEMU, and reading them is most of a look.
+    others = {pid for pid in processes() if is_other(pid)}
     while True:
-        now = look(uuids)
+        pids = processes()
+        others &= pids  # a pid may be used again
+        now = look(uuids, pids - others)
         for uuid, copies in now.items():
             if before.get(uuid) != copies:
                 print(uuid, judge(copies), *(pid for _, pid, _ in copies), flush=True)
