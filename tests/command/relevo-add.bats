@@ -8,6 +8,7 @@ load ../support/node.bash
 load ../support/interrupt.bash
 
 LAB_SECONDS=300
+PAUSE=0.3
 NETWORK=10.153.0
 IMAGE=$TESTS/../build/guest/cloud.qcow2
 
@@ -23,9 +24,6 @@ setup_file() {
 	for node in a b; do
 		lab run $node mount --bind "$(realpath "$STATE")/stat" /usr/bin/stat
 	done
-	define a mine # until its turn comes its system has booted, and hears of a shutdown
-	lab run a virsh start mine
-	lab run a virsh autostart mine
 }
 
 teardown_file() {
@@ -137,6 +135,10 @@ type_words() { # NAME ADDRESS
 
 # bats test_tags=night
 @test "a guest of this host is adopted while it runs, and starts again if that fails" {
+	define a mine "<serial type='file'><source path='/var/log/mine.console'/></serial>"
+	lab run a virsh start mine
+	lab run a virsh autostart mine
+	until_true 90 grep -qs 'guest is up' "$STATE/log/a/mine.console" # from now on it hears of a shutdown
 	mkdir "$STATE/shared/mine.qcow2" # in the way of its new disk
 	run lab run a sh -c "relevo add mine --adopt --home=a $(place)"
 	[ "$status" != 0 ] || fail "$output"
