@@ -6,18 +6,23 @@
 load ../support/node.bash
 load ../support/bare.bash
 
-export LAB_SECONDS=200
+export LAB_SECONDS=200 PAUSE=0.3
 NETWORK=10.129.26
 BMCS="--bmc=a:$NETWORK.21,b:$NETWORK.22,c:$NETWORK.23 --bmc-password-file=/etc/bmc"
+
+# Without the cluster of one node that Debian starts. The suite relevo-join has that.
+make_hosts() {
+	for node in a b c; do SLOW_HOSTS=1 make_bare $node; done
+	lab run a sh -c 'umask 077; echo pass-w0rd >/etc/bmc'
+}
 
 setup_file() {
 	export STATE=$BATS_FILE_TMPDIR/state
 	lab --name netshort --network $NETWORK --no-cluster --ssh up
-	for node in a b c; do make_bare $node; done
+	make_hosts
 	make_bmc a 21
 	make_bmc b 22
 	make_bmc c 23
-	lab run a sh -c 'umask 077; echo pass-w0rd >/etc/bmc'
 }
 
 teardown_file() {
@@ -113,13 +118,12 @@ cut_keeps_b() {
 }
 
 @test "with a quorum node, a pause of 4 s costs no quorum" {
-	lab lose all 0
-	for node in a b c; do lab kill $node; done
-	for node in a b c; do
-		lab on $node
-		make_bare $node
-	done
-	lab run a sh -c 'umask 077; echo pass-w0rd >/etc/bmc'
+	if [ "$BATS_TEST_NUMBER" != 1 ]; then # the nightly tests have used the hosts
+		lab lose all 0
+		for node in a b c; do lab kill $node; done
+		for node in a b c; do lab on $node; done
+		make_hosts
+	fi
 	# shellcheck disable=SC2086 # a list of words
 	run -0 lab run a relevo join b --vote=c $BMCS --yes
 	start_vm_on_b
