@@ -6,6 +6,7 @@
 load ../support/node.bash
 
 ADDRESS=10.122.0.50
+PAUSE=0.3
 
 setup_file() {
 	[ "$(id -u)" = 0 ] || skip "needs root, to make namespaces"

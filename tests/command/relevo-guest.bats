@@ -8,6 +8,7 @@ load ../support/interrupt.bash
 
 LAB=$TESTS/lab
 NETWORK=10.152.0
+PAUSE=0.3
 
 setup_file() {
 	export STATE=$BATS_FILE_TMPDIR/state FOLDER=$BATS_FILE_TMPDIR/folder

@@ -54,9 +54,9 @@ join() { # WORDS
 
 # Kills a call on a as soon as it says these words, or sends it another SIGNAL.
 cut_off() { # WORDS VERB...
-	lab run a truncate -s 0 /var/log/said # grep may read it before the background job opens it
-	lab run a sh -c "relevo ${*:2} 2>/var/log/said & left=4000; until grep -q '$1' /var/log/said; do
-		left=\$((left - 1)); [ \$left != 0 ] || { cat /var/log/said; exit 1; }; sleep 0.02; done; kill -${SIGNAL-KILL} \$!"
+	lab run a truncate -s 0 /var/log/said # tail may read it before the background job opens it
+	lab run a sh -c "relevo ${*:2} 2>/var/log/said & pid=\$!
+		tail -n +1 -f --pid=\$pid /var/log/said | { grep -q '$1' && kill -${SIGNAL-KILL} \$pid; } || { cat /var/log/said; exit 1; }"
 }
 
 online() { # NODE "NAMES"

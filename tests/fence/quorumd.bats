@@ -6,6 +6,7 @@
 load ../support/node.bash
 
 LAB_SECONDS=90
+PAUSE=0.4 # each query of the votes costs Corosync several connections
 NETWORK=10.125.1
 MARK=/var/lib/corosync/relevo-last-node
 
@@ -163,9 +164,9 @@ survives_second_cut() { # EARLIER LOSSES
 	before=$(losses a)
 	lab run a kill_and_wait -STOP -x relevo-quorumd
 	lab lose a,b 0
-	until_true 30 has_members 2
+	PAUSE=0.05 until_true 30 has_members 2
 	lab lose a,b 100
-	until_true 30 has_members 1
+	PAUSE=0.05 until_true 30 has_members 1
 	lab run a kill_and_wait -CONT -x relevo-quorumd
 	[ "$(losses a)" = "$before" ]
 	survives_second_cut "$before"
@@ -177,8 +178,8 @@ survives_second_cut() { # EARLIER LOSSES
 	before=$(losses a)
 	lab run a kill_and_wait -STOP -x relevo-quorumd
 	lab lose a,b 0
-	until_true 30 has_members 2
-	until_true 30 eval 'lab run a corosync-quorumtool -s | grep -q " NA,NV,.*(local)"'
+	PAUSE=0.05 until_true 30 has_members 2
+	PAUSE=0.05 until_true 30 eval 'lab run a corosync-quorumtool -s | grep -q " NA,NV,.*(local)"'
 	lab run a corosync-quorumtool -v 2
 	lab lose a,b 100
 	lab run a kill_and_wait -CONT -x relevo-quorumd
@@ -189,13 +190,13 @@ survives_second_cut() { # EARLIER LOSSES
 @test "the link fails again while Corosync synchronises the new membership: the last host keeps quorum" {
 	wait_behind_cut
 	before=$(losses a)
-	lab run b corosync-cmapctl -s quorum.device.sync_timeout u32 8000
+	lab run b corosync-cmapctl -s quorum.device.sync_timeout u32 6000
 	lab run b corosync-cmapctl -s quorum.device.timeout u32 40000
 	lab run b kill_and_wait -TERM -x corosync-qdevic
 	until_true 30 eval 'lab run b corosync-quorumtool -s | grep -q " A,.*(local)"'
 	lab run b kill_and_wait -STOP -x corosync-qdevic
 	lab lose a,b 0
-	until_true 30 grep -q 'waiting for quorum device .* 8000 ms' "$STATE/log/b/corosync/log"
+	PAUSE=0.05 until_true 30 grep -q 'waiting for quorum device .* 6000 ms' "$STATE/log/b/corosync/log"
 	lab lose a,b 100
 	lab run b kill_and_wait -CONT -x corosync-qdevic
 	survives_second_cut "$before"

@@ -8,6 +8,7 @@
 load ../../support/stamped.bash
 
 GUESTS=(g1 g2)
+PAUSE=0.3
 
 setup_file() {
 	start_lab --name dc
