@@ -137,7 +137,8 @@ def _weight(item: Suite) -> int:
 
 
 def _bats(item: Suite, directory: str, options: list[str], evidence: Path, **variables: str) -> list[Case]:
-    words: list[command.Word] = ["bats", "--tap", "--timing", "--print-output-on-failure", *options, item.path]
+    words: list[command.Word] = [ROOT / "tests/support/fast-bats", "--tap", "--timing", "--print-output-on-failure",
+                                 *options, item.path]
     with contextlib.ExitStack() as stack:
         if item.node == "ns":
             words = ["--overlay", stack.enter_context(cib_cache.layer()), *words]

@@ -11,10 +11,21 @@ record_failed_command() {
 }
 
 # In a test, bats sets its traps after it has loaded the suite, so the first one to fire replaces them.
-if [[ $0 == */bats-exec-test && ${BATS_TRACE_LEVEL:-0} = 0 ]]; then
+# For setup_file it sets them earlier, but a change made while a file is being loaded does not last.
+if [[ $0 == */bats-exec-@(test|file) && ${BATS_TRACE_LEVEL:-0} = 0 ]]; then
 	bats_debug_trap() {
-		[[ ${FUNCNAME[1]} != bats_setup_tracing ]] || return 0
+		[[ ${FUNCNAME[1]} != bats_setup_tracing && ${FUNCNAME[*]} != *' source '* ]] || return 0
 		trap - DEBUG
 		trap 'bats_error_trap; record_failed_command' ERR
 	}
 fi
+
+# This version runs date twice for each test.
+if [[ ${BATS_VERSION-} == 1.8.* ]]; then
+	get_mills_since_epoch() {
+		echo $((${EPOCHREALTIME/[.,]/} / 1000))
+	}
+fi
+
+# From fast-bats. The programs under test do not need it in their environment.
+unset -f bats-preprocess
