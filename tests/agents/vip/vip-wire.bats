@@ -226,7 +226,7 @@ announced_again() { # COUNT
 	capture arp
 	claim_addresses 100 0
 	until_true 20 announced_again 100
-	claim_addresses 100 15 3>&- &
+	N="exec $N" claim_addresses 100 15 3>&- & # so that kill ends the sender, not only a shell
 	storm=$!
 	for _ in {1..10}; do
 		timeout 5 ringd --status >/dev/null || fail "it does not answer"
