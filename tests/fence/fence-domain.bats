@@ -14,6 +14,7 @@ THERE=qemu+tcp://127.0.0.1:$PORT/system
 NOWHERE=qemu+tcp://127.0.0.1:16592/system
 
 setup_file() {
+	skip_bios
 	start_libvirtd
 	start_host there $PORT
 }

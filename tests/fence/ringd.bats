@@ -18,6 +18,7 @@ END=$'vm\ttarget\tb\t/etc/drbd.conf\tCr0\tAr1'
 UUID2=5c1f3e9a-6a4b-4f0e-9a52-0d5d8c1a7b02
 
 setup_file() {
+	skip_bios
 	start_libvirtd
 	ip netns add client
 	ip -n client link set lo up
@@ -83,12 +84,12 @@ gone() { # PID
 }
 
 shows() { # KEY VALUE: ringd's state has it so
-	[ "$(ringd --json | python3 -c "import json, sys
+	[ "$(ringd --json | python3 -S -c "import json, sys
 print(json.dumps(json.load(sys.stdin)['$1']))")" = "$2" ]
 }
 
 ready() {
-	shows guests_known true 2>/dev/null
+	[[ $(ringd --json 2>/dev/null) =~ \"guests_known\":\ *true ]]
 }
 
 define() { # NAME UUID
@@ -475,7 +476,7 @@ refuses() { # CODE WORDS LINE...: of its file
 }
 
 counted() { # KEY
-	ringd --json | python3 -c "import json, sys; print(json.load(sys.stdin)['$1'])"
+	ringd --json | python3 -S -c "import json, sys; print(json.load(sys.stdin)['$1'])"
 }
 
 # bats test_tags=night

@@ -48,20 +48,25 @@ keep_test_driver() { # URI
 
 # A disk to boot from.
 write_disk() { # SECTOR FILE
-	python3 -S - "$1" "$2" <<-'PY'
-		import os, sys
-		with open(sys.argv[2], "wb") as file:
-		    file.write(bytes.fromhex(sys.argv[1]).ljust(510, b"\0") + b"\x55\xaa")
-		os.truncate(sys.argv[2], 1 << 20)
-	PY
+	printf '%-1020s55AA' "${1^^}" | tr ' ' 0 | basenc --decode --base16 >"$2"
+	truncate -s 1M "$2"
 }
 
 release_guest() {
 	printf 1 | dd of="$disk" bs=512 seek=1 conv=notrunc status=none
 }
 
+# For setup_file: guests that do nothing halt at their first instruction, because the BIOS takes half of
+# the CPU time of their start. Only hosts that share this node's /run can start them.
+skip_bios() {
+	head -c 64K /dev/zero | tr '\0' '\364' >/run/hlt.rom
+	export LOADER="<loader readonly='yes' type='rom'>/run/hlt.rom</loader>"
+}
+
 # A guest that boots from a disk with this sector; further elements of <devices>.
 guest_with() { # SECTOR [ELEMENTS]
+	local loader=
+	[ "$1" != $IDLE ] || loader=${LOADER-}
 	write_disk "$1" "$disk"
 	cat >"$OCF_RESKEY_config" <<-XML
 		<domain type='qemu'>
@@ -69,7 +74,7 @@ guest_with() { # SECTOR [ELEMENTS]
 		  <uuid>$UUID</uuid>
 		  <memory unit='MiB'>${memory-16}</memory>
 		  <vcpu>${vcpus-1}</vcpu>
-		  <os><type arch='x86_64' machine='pc'>hvm</type></os>
+		  <os><type arch='x86_64' machine='pc'>hvm</type>$loader</os>
 		  <features><acpi/></features>
 		  <pm><suspend-to-mem enabled='yes'/></pm>
 		  <on_crash>preserve</on_crash>
@@ -92,7 +97,7 @@ bare_guest() { # NAME UUID
 		  <name>$1</name>
 		  <uuid>$2</uuid>
 		  <memory unit='MiB'>16</memory>
-		  <os><type arch='x86_64' machine='pc'>hvm</type></os>
+		  <os><type arch='x86_64' machine='pc'>hvm</type>${LOADER-}</os>
 		  <devices><emulator>/usr/bin/qemu-system-x86_64</emulator><memballoon model='none'/></devices>
 		</domain>
 	XML
@@ -122,7 +127,8 @@ start_host() { # NAME PORT
 		"$1" "$2" >"/var/log/host-$1" 2>&1 3>&- &
 	echo $! >"$BATS_FILE_TMPDIR/host-$1"
 	disown
-	until_true 60 virsh_works "qemu+tcp://127.0.0.1:$2/system"
+	until_true 60 virsh_works "qemu+tcp://127.0.0.1:$2/system" || return
+	pgrep -P "$(<"$BATS_FILE_TMPDIR/host-$1")" >"$BATS_FILE_TMPDIR/first-$1"
 }
 
 # With all that runs on it.
@@ -133,12 +139,12 @@ end_host() { # NAME
 		# The child is the host's first process, which exits after all the others.
 		kill_and_wait -KILL --pid "$(pgrep -P "$outer")" "$outer" || [ $? = 1 ] || return
 	fi
-	rm -f "$BATS_FILE_TMPDIR/host-$1"
+	rm -f "$BATS_FILE_TMPDIR"/{host,first}-"$1"
 }
 
 on() { # NAME COMMAND...
 	local first
-	first=$(pgrep -P "$(cat "$BATS_FILE_TMPDIR/host-$1")")
+	read -r first <"$BATS_FILE_TMPDIR/first-$1"
 	shift
 	nsenter --target "$first" --root --mount --pid --wd="$PWD" "$@"
 }

@@ -14,6 +14,7 @@ DEFECTS=(no-directory missing empty broken directory dangling other-name other-v
 
 setup_file() {
 	local host
+	skip_bios
 	start_host a 16509
 	start_host b 16510
 	mkdir -p $DEFINITIONS

@@ -72,7 +72,7 @@ flash_guest() { # [DEVICES]
 }
 
 flash() { # ACTION ARGUMENT...
-	python3 -B "$TESTS/support/flash.py" "${file-$VARIABLES}" "$@"
+	python3 -BS "$TESTS/support/flash.py" "${file-$VARIABLES}" "$@"
 }
 
 is_stored() { # [FILE]
@@ -336,7 +336,7 @@ variables_with() { # TEXT...
 	flash_guest
 	run -0 "$DOMAIN" start
 	before=$(bytes_read) begin=$SECONDS
-	nice -n -20 python3 -B "$TESTS/support/flash.py" $VARIABLES steady 3>&- &
+	nice -n -20 python3 -BS "$TESTS/support/flash.py" $VARIABLES steady 3>&- &
 	writer=$!
 	until_true 10 store_contains steady
 	first=$($HELPER get "$store" nvram | cksum)

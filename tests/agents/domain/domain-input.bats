@@ -11,6 +11,7 @@ OTHER_UUID=11111111-2222-4333-8444-555555555555
 
 setup_file() {
 	export OCF_ROOT=/usr/lib/ocf
+	skip_bios
 	start_libvirtd
 }
 
@@ -45,7 +46,7 @@ guest_xml() { # [NAME [UUID [ELEMENTS]]]
 		  <name>${1-guest}</name>
 		  <uuid>${2-$UUID}</uuid>
 		  <memory unit='MiB'>16</memory>
-		  <os><type arch='x86_64' machine='pc'>hvm</type></os>
+		  <os><type arch='x86_64' machine='pc'>hvm</type>${LOADER-}</os>
 		  <devices>
 		    <emulator>/usr/bin/qemu-system-x86_64</emulator><memballoon model='none'/>
 		    ${3-}

@@ -16,6 +16,7 @@ COUNT=31c08ed866ff060005b90000e2feebf4
 
 setup_file() {
 	export OCF_ROOT=/usr/lib/ocf
+	skip_bios
 	start_libvirtd
 	start_server
 }

@@ -12,6 +12,7 @@ PEER=qemu+tcp://127.0.0.1:16510/system
 
 setup_file() {
 	export OCF_ROOT=/usr/lib/ocf
+	skip_bios
 	start_libvirtd
 }
 
@@ -158,7 +159,7 @@ has_shut_down() {
 
 # bats test_tags=night
 @test "a guest that reboots runs all the time" {
-	guest_with $IDLE
+	LOADER='' guest_with $IDLE
 	start_guest
 	for round in {1..10}; do
 		virsh -c $URI reset guest

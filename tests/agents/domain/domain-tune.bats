@@ -12,6 +12,7 @@ ADDRESS=10.77.0.70
 
 setup_file() {
 	export OCF_ROOT=/usr/lib/ocf
+	skip_bios
 	start_libvirtd
 }
 
@@ -43,7 +44,7 @@ tiny() { # [NAME [ELEMENTS [DEVICES]]]
 		<domain type='qemu'>
 		  <name>${1-guest}</name>
 		  <memory unit='MiB'>32</memory>
-		  <os><type arch='x86_64' machine='pc'>hvm</type></os>
+		  <os><type arch='x86_64' machine='pc'>hvm</type>${LOADER-}</os>
 		  ${2-}
 		  <devices><emulator>/usr/bin/qemu-system-x86_64</emulator>${3-}</devices>
 		</domain>

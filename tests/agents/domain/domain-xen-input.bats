@@ -11,6 +11,7 @@ TEST_UUID=6695eb01-f6a4-8304-79aa-97f2502e193f # of the guest 'test' that libvir
 
 setup_file() {
 	export OCF_ROOT=/usr/lib/ocf
+	skip_bios
 	start_libvirtd
 }
 

@@ -12,6 +12,7 @@ TEST_URI="test+unix:///default?socket=$SOCKET"
 
 setup_file() {
 	export OCF_ROOT=/usr/lib/ocf
+	skip_bios
 	start_libvirtd
 	keep_test_driver "$TEST_URI"
 }
@@ -46,7 +47,7 @@ deaf_xml() { # [NAME [UUID]]
 		  <name>${1-guest}</name>
 		  ${2+<uuid>$2</uuid>}
 		  <memory unit='MiB'>16</memory>
-		  <os><type arch='x86_64' machine='pc'>hvm</type></os>
+		  <os><type arch='x86_64' machine='pc'>hvm</type>${LOADER-}</os>
 		  <devices><emulator>/usr/bin/qemu-system-x86_64</emulator><memballoon model='none'/></devices>
 		</domain>
 	XML

@@ -764,7 +764,7 @@ print('relevo-state 1', 'window=guest\ttarget\tb\t/etc/drbd.conf\tCr0', f'until=
 	virsh -c $A suspend guest
 	on a flock /run/relevo/pause-$UUID.lock sh -c "touch '$BATS_TEST_TMPDIR/held'
 		timeout 30 sh -c 'until grep -qs \"when relevo snapshot\" $OCF_TRACE_FILE; do sleep 0.1; done'
-		timeout 2 sh -c 'while virsh -c $A domid guest; do :; done' || virsh -c $A resume guest" 3>&- &
+		sleep 2; virsh -c $A resume guest" 3>&- & # fails if the guest has left
 	until_true 10 test -e "$BATS_TEST_TMPDIR/held"
 	on a "$DOMAIN" migrate_to
 	wait $!
