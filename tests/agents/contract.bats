@@ -36,7 +36,7 @@ names() { # AGENT EXPRESSION: the values of attributes, one a line
 each_parameter() { # CHECK
 	for a in "${agents[@]}"; do
 		set_required "$a"
-		python3 -B "$TESTS/support/parameters.py" agent "$1" "$a"
+		python3 -BS "$TESTS/support/parameters.py" agent "$1" "$a"
 	done
 }
 

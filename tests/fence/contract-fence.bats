@@ -36,7 +36,7 @@ names() { # PROGRAM EXPRESSION: the values of attributes, one a line
 each_parameter() { # CHECK
 	for f in "${fences[@]}"; do
 		set_required "$f"
-		python3 -B "$TESTS/support/parameters.py" fence "$1" "$f" "${options[@]}"
+		python3 -BS "$TESTS/support/parameters.py" fence "$1" "$f" "${options[@]}"
 	done
 }
 
@@ -103,7 +103,7 @@ call() { # PROGRAM NAME=VALUE...
 
 # Each parameter, whether it is deprecated, and what it obsoletes, with '|' between them.
 table() { # PROGRAM
-	"$1" -o metadata | python3 -B "$TESTS/support/parameters.py" table | sort -u
+	"$1" -o metadata | python3 -BS "$TESTS/support/parameters.py" table | sort -u
 }
 
 # bats test_tags=slow

@@ -42,7 +42,7 @@ fence() { # [CODE] NAME=VALUE...: the options on standard input
 # The last receipt in the log.
 receipt() { # KEY
 	grep -a 'fence_ipmi\[' "$LOGGED" | grep -ao '{"fencing".*' | tail -n 1 |
-		python3 -c 'import json, sys; print(json.load(sys.stdin)[sys.argv[1]])' "$1"
+		python3 -S -c 'import json, sys; print(json.load(sys.stdin)[sys.argv[1]])' "$1"
 }
 
 receipt_has() { # KEY VALUE

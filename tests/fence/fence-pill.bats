@@ -75,7 +75,7 @@ hang() { # NAME...: disks that never answer
 
 receipt_has() { # KEY VALUE
 	grep -a 'fence_pill\[' "$LOGGED" | grep -ao '{"fencing".*' | tail -n 1 |
-		python3 -c 'import json, sys; sys.exit(json.load(sys.stdin)[sys.argv[1]] != sys.argv[2])' "$@"
+		python3 -S -c 'import json, sys; sys.exit(json.load(sys.stdin)[sys.argv[1]] != sys.argv[2])' "$@"
 }
 
 # One line of words, and these among them.

@@ -49,7 +49,8 @@ def parameters(metadata: bytes) -> Iterator[Parameter]:
 
 
 def call(*words: str, given: str = "", **variables: str) -> Said:
-    done = subprocess.run(words, input=given.encode(), capture_output=True, env={**os.environ, **variables})
+    done = subprocess.run(words, input=given.encode(), capture_output=True,
+                          env={**os.environ, **variables} if variables else None)
     return Said(done.returncode, *(text.decode(errors="replace").rstrip("\n") for text in (done.stdout, done.stderr)))
 
 

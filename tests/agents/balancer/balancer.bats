@@ -63,6 +63,9 @@ write_config() {
 # A server, which tells its name: /slow takes two seconds.
 serve() { # NAME PORT
 	cat >"$BATS_TEST_TMPDIR/$1.cfg" <<-END
+		global
+		 maxconn 500
+		 nbthread 1
 		defaults
 		 mode http
 		 timeout connect 1s
@@ -88,7 +91,7 @@ serve_both() {
 }
 
 ask() { # COMMAND: of the master's socket
-	python3 - "$1" "${INSTANCE-web}" <<-'PY'
+	python3 -S - "$1" "${INSTANCE-web}" <<-'PY'
 		import socket, sys
 		to = socket.socket(socket.AF_UNIX)
 		to.connect(f"/run/relevo/balancer-{sys.argv[2]}.sock")

@@ -15,30 +15,28 @@ setup() {
 }
 
 teardown() {
+	local link address commands=()
 	! mountpoint -q /run/relevo || umount -l /run/relevo
-	for link in eth0 lo; do
-		ip -4 addr show dev "$link" | awk '/inet 10.77.0.[2-9]|inet 192/ {print $2}' |
-			while read -r address; do ip addr del "$address" dev "$link"; done
-		ip -6 addr show dev "$link" | awk '/inet6 fd99/ {print $2}' |
-			while read -r address; do ip addr del "$address" dev "$link"; done
-	done
-	ip -6 addr show dev peer0 | awk '/inet6 fd99/ {print $2}' |
-		while read -r address; do ip addr del "$address" dev peer0; done
-	ip addrlabel flush
+	while read -r _ link _ address _; do
+		case $link:$address in
+		eth0:10.77.0.[2-9]* | eth0:192* | eth0:fd99* | lo:10.77.0.[2-9]* | lo:192* | lo:fd99* | peer0:fd99*)
+			commands+=("addr del $address dev $link")
+			;;
+		esac
+	done <<<"$(ip -o addr show)"
+	printf '%s\n' "${commands[@]}" 'addrlabel flush' 'link set peer0 up' 'link set eth0 up' | ip -force -batch - || true
 	checks 1
-	ip link set peer0 up
-	ip link set eth0 up
 	until_true 10 carrier
 	ip addr add 10.77.0.1/24 dev eth0 2>/dev/null || true
 	ip route replace 10.77.0.0/24 dev eth0 src 10.77.0.1
 }
 
 checks() { # SECONDS that a check for duplicates takes on eth0
-	sysctl -qw "net.ipv6.conf.eth0.dad_transmits=$1"
+	echo "$1" >/proc/sys/net/ipv6/conf/eth0/dad_transmits
 }
 
 carrier() {
-	ip -br link show dev "${1:-eth0}" | grep -q LOWER_UP && ip -br link show dev "${1:-eth0}" | grep -qw UP
+	[[ $(ip -br link show dev "${1:-eth0}") == *[\<,]UP,LOWER_UP* ]]
 }
 
 has() { # ADDRESS/LENGTH [LINK]
