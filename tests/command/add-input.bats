@@ -134,6 +134,13 @@ file_disk() { # [MORE [DRIVER-OPTIONS]]
 @test "a disk on DRBD gets io_uring only if QEMU can use it on both hosts" {
 	plan add db $IMAGE --hosts=kvm-01,kvm-02
 	has "$(input ^relevo_write_private)" 'io="io_uring"'
+	if [ -e /proc/sys/kernel/io_uring_disabled ]; then # since Linux 6.6
+		mount --bind /proc/sys/net/ipv4/tcp_syncookies /proc/sys/kernel/io_uring_disabled # a real sysctl that is 1
+		run plan add db $IMAGE --hosts=kvm-01,kvm-02
+		umount /proc/sys/kernel/io_uring_disabled
+		has "$(input ^relevo_write_private)" '<driver '
+		lacks "$(input ^relevo_write_private)" io_uring
+	fi
 	stand_in uname 'case $(hostname):$1 in kvm-02:-r) echo 5.10.0 ;; *) exec /bin/uname "$@" ;; esac'
 	plan add db $IMAGE --hosts=kvm-01,kvm-02
 	lacks "$(input ^relevo_write_private)" io_uring

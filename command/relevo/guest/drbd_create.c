@@ -62,20 +62,15 @@ static const xmlNode *first_resource(const struct host_facts *facts)
 	return drbd_config_next(facts->drbd, NULL);
 }
 
-/* True if a TCP socket listens on the port. The lines are those of ss -Hltn or of /proc/net/tcp. */
+/* True if a TCP socket listens on the port. */
 static bool is_port_in_use(const char *ports, int port)
 {
 	unsigned local, state;
-	char address[128];
 
-	for (; *ports; ports += strcspn(ports, "\n"), ports += *ports != '\0') {
-		if (sscanf(ports, "LISTEN %*s %*s %127s", address) == 1 && strchr(address, ':') &&
-			strtol(strrchr(address, ':') + 1, NULL, 10) == port)
-			return true;
+	for (; *ports; ports += strcspn(ports, "\n"), ports += *ports != '\0')
 		if (sscanf(ports, " %*d: %*[0-9A-F]:%X %*[0-9A-F]:%*X %X", &local, &state) == 2 &&
 			(int)local == port && state == 0x0a)
 			return true;
-	}
 	return false;
 }
 

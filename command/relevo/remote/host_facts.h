@@ -34,7 +34,7 @@ struct host_facts {
 	const char *host; /* its name in the cluster */
 	xmlDoc *drbd;     /* <config> of drbdadm dump-xml, or NULL */
 	char *states;     /* /proc/drbd, the output of drbdsetup events2 --now, or "" */
-	char *ports;      /* from ss -Hltn, or /proc/net/tcp and tcp6 */
+	char *ports;      /* /proc/net/tcp and tcp6 */
 	char name[256];   /* the host's uname, which DRBD's configuration uses */
 	char module[32];  /* the version of DRBD's kernel module, "8.4.11", or "" */
 	/* Bytes: MemTotal and MemAvailable. With Xen the machine's, less what dom0 never gives up.

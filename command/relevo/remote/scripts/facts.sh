@@ -40,8 +40,7 @@ relevo_hypervisor_facts() (
 # Older kernels charge the rings to the limit of locked memory, which libvirt does not raise.
 relevo_has_io_uring() (
 	case $(uname -r) in [0-4].* | 5.[0-9] | 5.[0-9][!0-9]* | 5.1[01] | 5.1[01][!0-9]*) exit 1 ;; esac
-	read -r disabled 2>/dev/null </proc/sys/kernel/io_uring_disabled || disabled=0
-	[ "$disabled" = 0 ] && grep -qs liburing "$(command -v qemu-img)"
+	! grep -qs '[12]' /proc/sys/kernel/io_uring_disabled && grep -qs liburing "$(command -v qemu-img)"
 )
 
 relevo_io_uring_facts() (
@@ -100,8 +99,7 @@ relevo_host_facts() (
 	relevo_part name
 	uname -n
 	relevo_part ports
-	# For these files the kernel walks its whole table of connections.
-	ss -Hltn 2>/dev/null || cat /proc/net/tcp /proc/net/tcp6 2>/dev/null || :
+	cat /proc/net/tcp /proc/net/tcp6 2>/dev/null || :
 	relevo_part drbd
 	! command -v drbdadm >/dev/null || drbdadm dump-xml
 )
