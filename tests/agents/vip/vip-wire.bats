@@ -45,9 +45,10 @@ teardown() {
 
 # capture FILTER: what arrives at the neighbour, into $BATS_TEST_TMPDIR/pcap
 capture() {
+	rm -f "$BATS_TEST_TMPDIR"/{pcap,tcpdump} # those of an earlier capture would end the wait
 	$N tcpdump -ni peer0 -Q in -U -w "$BATS_TEST_TMPDIR/pcap" "$1" 2>"$BATS_TEST_TMPDIR/tcpdump" 3>&- &
 	dumper=$!
-	until_true 20 grep -q 'listening on' "$BATS_TEST_TMPDIR/tcpdump"
+	until_true 20 grep -qs 'listening on' "$BATS_TEST_TMPDIR/tcpdump"
 }
 
 decode() {
