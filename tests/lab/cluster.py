@@ -75,7 +75,7 @@ def corosync_conf(config):
 	crypto_hash: none
 	token: {token}
 	token_coefficient: 0
-	seqno_unchanged_const: 8
+	seqno_unchanged_const: {8 if config.get("saves_cpu") else 30}
 	consensus: {config["consensus_ms"] or token * 12 // 10}{fast_totem(token) if token < 1000 else links}
 }}
 nodelist {{{members}
@@ -198,7 +198,7 @@ def start(config):
         sbd.await_uptime(config["sbd"])
     LOG.touch()
     offset = LOG.stat().st_size  # the log outlives a power cut
-    shares_cpus = config["kind"] == "ns"
+    shares_cpus = config["kind"] == "ns" and config["saves_cpu"]
     subprocess.run([*(WITHOUT_REAL_TIME if shares_cpus else ()), "corosync"], check=True)
     await_members(config, offset)
     if shares_cpus:  # like Corosync, go on if the machine does not permit it

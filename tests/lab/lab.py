@@ -116,6 +116,7 @@ class Lab:
             "alone": list(alone),
             "token_ms": token_ms,
             "consensus_ms": consensus_ms,
+            "saves_cpu": bool(os.environ.get("LAB_SAVES_CPU")),  # set by the runner, not by benchmarks
             "transition_delay_ms": transition_delay_ms,
             "links": ["ring", "replication"] if kind == "uml" else ["ring"],
             "disks": disks,
