@@ -56,7 +56,7 @@ join() { # WORDS
 cut_off() { # WORDS VERB...
 	lab run a truncate -s 0 /var/log/said # tail may read it before the background job opens it
 	lab run a sh -c "relevo ${*:2} 2>/var/log/said & pid=\$!
-		tail -n +1 -f --pid=\$pid /var/log/said | { grep -q '$1' && kill -${SIGNAL-KILL} \$pid; } || { cat /var/log/said; exit 1; }"
+		tail -n +1 -f -s 0.02 --pid=\$pid /var/log/said | { grep -q '$1' && kill -${SIGNAL-KILL} \$pid; } || { cat /var/log/said; exit 1; }"
 }
 
 online() { # NODE "NAMES"

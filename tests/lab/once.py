@@ -2,6 +2,7 @@
 """once: a node for one command: no cluster, no switch, but a tree, a network and a /dev/log of its
 own, this build's programs over /usr, and eth0 cabled to peer0. The command keeps its terminal,
 folder and environment; when it or the lab ends, everything of it is gone."""
+import contextlib
 import os
 import signal
 import sys
@@ -65,12 +66,21 @@ def live(command, network, layers):
     return perform(command, furnish, network, layers)
 
 
+def use_small_tcp_table() -> None:
+    """Each read of /proc/net/tcp walks the table of connections, which is the machine's large one unless the
+    parent of a network namespace says otherwise. So this process makes such a parent. Linux can since 6.1."""
+    kernel.unshare(kernel.CLONE_NEWNET)
+    with contextlib.suppress(OSError), open("/proc/sys/net/ipv4/tcp_child_ehash_entries", "w") as file:
+        file.write("1024")
+
+
 def run(command, network, layers, live=live):
     """The exit code of live(command, network, layers), which becomes process 1 of new namespaces.
     They end with it, and it ends with this process."""
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, signal.SIG_DFL)  # the end of this process is the end of all
     parent_lives, writer = os.pipe2(os.O_CLOEXEC)
+    use_small_tcp_table()
     kernel.unshare(kernel.NODE_NAMESPACES)
     child = os.fork()
     if child == 0:

@@ -137,7 +137,7 @@ def _weight(item: Suite) -> int:
 
 
 def _bats(item: Suite, directory: str, options: list[str], evidence: Path, **variables: str) -> list[Case]:
-    words: list[command.Word] = [ROOT / "tests/support/fast-bats", "--tap", "--timing", "--print-output-on-failure",
+    words: list[command.Word] = [ROOT / "tests/runner/fast-bats", "--tap", "--timing", "--print-output-on-failure",
                                  *options, item.path]
     with contextlib.ExitStack() as stack:
         if item.node == "ns":

@@ -38,7 +38,11 @@ def main(directory: Path, make: list[str]) -> int:
         wanted = {name for symbol, _ in symbols(directory / "obj", wanted, "--undefined-only")
                   for name in definers.get(symbol, ())} - linked
         linked |= wanted
-    return subprocess.run([*make, f"LINKED={' '.join(linked)}", f"{directory}/units", f"{directory}/fuzzers"]).returncode
+    members, record = " ".join(sorted(linked)), directory / "linked"
+    if not record.exists() or record.read_text() != members:  # make would miss a new member that is an old file
+        (directory / "lib.a").unlink(missing_ok=True)
+        record.write_text(members)
+    return subprocess.run([*make, f"LINKED={members}", f"{directory}/units", f"{directory}/fuzzers"]).returncode
 
 
 if __name__ == "__main__":

@@ -4,7 +4,7 @@
 # which the VM runs on $primary. A suite sets NETWORK.
 load "${BASH_SOURCE[0]%/*}/operations.bash"
 
-export PAUSE=0.5
+export PAUSE=1
 VM=web
 
 in_parallel() { # FUNCTION NODE...

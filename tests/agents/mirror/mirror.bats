@@ -6,6 +6,7 @@
 load ../../support/drbd.bash
 
 REPLICATION=10.98.1
+PAUSE=1
 # What an agent gets from pacemaker; the names of nodes are those of the lab.
 HAND="OCF_RESKEY_drbd_resource=r0 OCF_RESKEY_drbdconf=/var/log/drbd.conf OCF_RESOURCE_INSTANCE=r0"
 PACEMAKER="$HAND META_clone_max=2 META_promoted_max=1 META_notify=true FULL_REASONS=1"
