@@ -137,7 +137,7 @@ file_disk() { # [MORE [DRIVER-OPTIONS]]
 	if [ -e /proc/sys/kernel/io_uring_disabled ]; then # since Linux 6.6
 		mount --bind /proc/sys/net/ipv4/tcp_syncookies /proc/sys/kernel/io_uring_disabled # a real sysctl that is 1
 		run plan add db $IMAGE --hosts=kvm-01,kvm-02
-		umount /proc/sys/kernel/io_uring_disabled
+		umount -l /proc/sys/kernel/io_uring_disabled
 		has "$(input ^relevo_write_private)" '<driver '
 		lacks "$(input ^relevo_write_private)" io_uring
 	fi
