@@ -152,6 +152,9 @@ static void test_paths(void)
 	facts.paths = 1;
 	facts.path = &path;
 	same_text(says(check_mtu), "", "headers alone make no difference");
+	path.mtu = 469;
+	same_text(says(check_mtu), "", "a link that knet has not measured yet");
+	path.mtu = 1446;
 	path.own_mtu = 9000;
 	same_text(says(check_mtu),
 		"'a' sends packets of up to 9000 bytes, and 'b' gets at most 1446 bytes of data in one (link 2)",

@@ -164,12 +164,16 @@ void check_ring(struct doctor *doctor)
 		}
 }
 
+#define SMALLEST_MTU 576 /* of IPv4, which knet assumes for a new link */
+
 void check_mtu(struct doctor *doctor)
 {
 	for (int i = 0; doctor->facts && i < doctor->facts->paths; i++) {
 		const struct doctor_path *path = &doctor->facts->path[i];
 
 		if (path->cut || path->mtu + HEADERS >= path->own_mtu)
+			continue;
+		if (path->mtu < SMALLEST_MTU) /* knet has not measured the link yet */
 			continue;
 		doctor_find(doctor,
 			"'%s' sends packets of up to %d bytes, and '%s' gets at most %d bytes of data in "
