@@ -433,6 +433,12 @@ monitor_is() { # CODE REASON [RESOURCE]
 	run -1 grep '^! web:' <<<"$output"
 }
 
+@test "a node whose Pacemaker has ended without stopping its services is a problem" {
+	cibadmin --modify --xml-text "<node_state id='1' uname='a' in_ccm='true' crmd='offline' join='down' expected='down'/>"
+	run -1 relevo status
+	[[ $output == *"! a: has services, but is not a full member"* ]] || fail "$output"
+}
+
 @test "a node that is lost and not fenced: nobody says that its services run" {
 	python3 - <<-'END'
 		import xml.etree.ElementTree as xml

@@ -192,6 +192,12 @@ static void find_in_nodes(struct finder *finder)
 				"Check that the node has power and boots. If it is up, this makes it rejoin the cluster.",
 				"ssh", node->name, "systemctl", "start", "pacemaker", NULL);
 			report_problem(finder, node->name, "is not in the cluster");
+		} else if (node->state == NODE_JOINING && node->runs && !finder->query->lacks_dc) {
+			set_advice(finder,
+				"If this lasts, Pacemaker has ended there without stopping them, and nothing monitors them.",
+				"ssh", node->name, "systemctl", "start", "pacemaker", NULL);
+			report_problem(finder, node->name,
+				"has services, but is not a full member of the cluster");
 		}
 		find_missing_vote(finder, node);
 		find_overcommitted_node(finder, i);
