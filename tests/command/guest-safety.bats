@@ -422,6 +422,15 @@ allow_list() { # HOST...
 	lacks "$(cat said; steps)" .replaced
 }
 
+@test "remove says that it does not know the disks of a VM whose definition no host has" {
+	shop ""
+	run -2 relevo remove shop </dev/null
+	lacks "$output" 'No host has its definition'
+	rm /etc/relevo/shop.xml
+	run -2 relevo remove shop </dev/null
+	has "$output" 'No host has its definition'
+}
+
 @test "a missing host, an unknown zone and a deleted volume are called what they are" {
 	share_group kvm-01 kvm-02
 	shop "$(drive /dev/san/shop vda)$(drive /dev/mapper/lun vdb)"
