@@ -98,6 +98,14 @@ check_vms() {
 		"shut it down if it still runs, then delete $record"
 }
 
+# The same for a virtual IP. The records with a '+' are those of the agent's background processes.
+check_addresses() {
+	$has_agents || return 0
+	record=$(grep -ls '^address=' /run/relevo/vip-* | grep -vF + | head -n 1)
+	[ -z "$record" ] || refuse "the cluster has not stopped its address $(sed -n 's/^address=//p' "$record") here" \
+		"remove it with ip address del if it is still up, then delete $record"
+}
+
 if is_running pacemaker-execd; then
 	check_pacemaker pacemaker
 elif is_running pacemaker-remot; then
@@ -106,6 +114,7 @@ elif is_running heartbeat; then
 	check_heartbeat
 else
 	check_vms
+	check_addresses
 fi
 # Without its program, sbd would keep the cluster from starting at the next boot.
 check_files 'first end watchdog fencing: see "Uninstall" in docs/platforms.md' watchdog-device \

@@ -75,6 +75,16 @@ refuses() { # PACKAGE AGENT
 	lab run client $CHECK relevo-libvirt
 }
 
+@test "a host without Pacemaker refuses until its virtual IP is stopped" {
+	local vip="env OCF_RESOURCE_INSTANCE=left $AGENTS/vip"
+	lab run client sh -c "$vip start ip=$NETWORK.77"
+	run -1 lab run client $CHECK relevo
+	[[ $output == *"its address $NETWORK.77/24 here"*"delete /run/relevo/vip-left)" ]] || fail "$output"
+	lab run client $CHECK relevo-libvirt
+	lab run client sh -c "$vip stop ip=$NETWORK.77"
+	lab run client $CHECK relevo
+}
+
 @test "the check knows each agent of the package" {
 	local source
 	for source in "$TESTS"/../{agents,fence}/*.c; do
