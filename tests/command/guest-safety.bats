@@ -425,10 +425,10 @@ allow_list() { # HOST...
 @test "remove says that it does not know the disks of a VM whose definition no host has" {
 	shop ""
 	run -2 relevo remove shop </dev/null
-	lacks "$output" 'No host has its definition'
+	lacks "$output" 'No host has a readable definition'
 	rm /etc/relevo/shop.xml
 	run -2 relevo remove shop </dev/null
-	has "$output" 'No host has its definition'
+	has "$output" 'No host has a readable definition'
 }
 
 @test "a missing host, an unknown zone and a deleted volume are called what they are" {

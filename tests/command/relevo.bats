@@ -433,7 +433,11 @@ monitor_is() { # CODE REASON [RESOURCE]
 	run -1 grep '^! web:' <<<"$output"
 }
 
-@test "a node whose Pacemaker has ended without stopping its services is a problem" {
+@test "a node whose Pacemaker has ended without stopping its services is a problem, but not one that shuts down" {
+	crm_attribute --node a --lifetime reboot --name shutdown --update 1700000000
+	run relevo status
+	[[ $output == *"a  "*joining* && $output != *"a: has services"* ]] || fail "$output"
+	cp "$BATS_FILE_TMPDIR/up.xml" cib.xml
 	cibadmin --modify --xml-text "<node_state id='1' uname='a' in_ccm='true' crmd='offline' join='down' expected='down'/>"
 	run -1 relevo status
 	[[ $output == *"! a: has services, but is not a full member"* ]] || fail "$output"

@@ -499,6 +499,7 @@ static void read_nodes(struct cluster_state *cluster, const char *fencings)
 			.is_host = node.is_member,
 			.container = xml_get(node.element, "id_as_resource"),
 			.state = read_state(&node),
+			.is_leaving = node.shutting_down && node.online,
 			.fenced = *fencings ? fence_history_read(
 						      fencings, strlen(fencings), node.name)
 					    : 0,

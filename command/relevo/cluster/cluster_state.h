@@ -31,6 +31,7 @@ struct cluster_node {
 	enum node_state state;
 	bool is_host;          /* a Corosync node, as opposed to a remote or guest node */
 	const char *container; /* the resource in which a guest node runs, or "" */
+	bool is_leaving;       /* Pacemaker is shutting down there */
 	bool runs;             /* it runs a service or a clone instance */
 	long long fenced;      /* when it was last fenced; 0: not known to have been */
 };

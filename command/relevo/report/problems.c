@@ -192,7 +192,8 @@ static void find_in_nodes(struct finder *finder)
 				"Check that the node has power and boots. If it is up, this makes it rejoin the cluster.",
 				"ssh", node->name, "systemctl", "start", "pacemaker", NULL);
 			report_problem(finder, node->name, "is not in the cluster");
-		} else if (node->state == NODE_JOINING && node->runs && !finder->query->lacks_dc) {
+		} else if (node->state == NODE_JOINING && node->runs && !node->is_leaving &&
+			   !finder->query->lacks_dc) {
 			set_advice(finder,
 				"If this lasts, Pacemaker has ended there without stopping them, and nothing monitors them.",
 				"ssh", node->name, "systemctl", "start", "pacemaker", NULL);

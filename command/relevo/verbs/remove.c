@@ -568,7 +568,7 @@ static void describe_plan(const struct guest *guest)
 	if (options.keep)
 		describe_kept_firmware(guest);
 	else if (!guest->xml && !guest_is_unfinished(guest))
-		printf("No host has its definition. Disks that are not listed here stay.\n");
+		printf("No host has a readable definition. Disks that are not listed here stay.\n");
 	if (adopted)
 		printf("%s was being adopted: its old disk %s stays, with what was written since, and on %s"
 		       " 'virsh start %s'%s starts it from there.\n",
