@@ -1,9 +1,9 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: GPL-2.0-or-later
 # in: node
-# drain-definition: relevo drain and move send no VM to a host that lacks its definition or its shared storage, and
-# relevo doctor finds such storage. The CIB is a file, on which crm_simulate plays the cluster, and each host has its
-# own /etc/relevo.
+# drain-definition: relevo drain, move and drill send no VM to a host that lacks its definition or its shared
+# storage, and relevo doctor finds such storage. The CIB is a file, on which crm_simulate plays the cluster, and each
+# host has its own /etc/relevo.
 # shellcheck disable=SC2016 # stand-ins have their own shell
 load ../support/node.bash
 
@@ -146,4 +146,24 @@ for one in json.load(sys.stdin)["findings"]:
 	settle
 	run -2 relevo drain a --end --yes --timeout=60s --limit=1s
 	[[ $output == *"'a'"*/etc/relevo/web.xml* ]] || fail "$output"
+}
+
+@test "no drill, drain or move restarts a VM on a host without the definition, unless a resource may provide it" {
+	local drill=(--folder="$PWD/drills" --really)
+	stand_in stonith_admin ''
+	set_parameter allow-migrate false --meta
+	set_parameter mirrors r0
+	echo '<domain/>' >/etc/relevo/web.xml
+	refused "'web'*'b'*/etc/relevo/web.xml*copy it from 'a'" drill site a "${drill[@]}"
+	refused "'web'*'b'*/etc/relevo/web.xml" drain a
+	mv /etc/relevo/web.xml b
+	refused "'web'*'a'*/etc/relevo/web.xml*copy it from 'b'" drill move web "${drill[@]}"
+	rm b/web.xml
+	refused "'web'*'b'*/etc/relevo/web.xml*restore it" drill move web "${drill[@]}"
+
+	cibadmin --create --scope resources --xml-text "<primitive id='files' class='ocf' provider='pacemaker' type='Dummy'/>"
+	cibadmin --create --scope constraints \
+		--xml-text "<rsc_colocation id='with' rsc='web' with-rsc='files' score='INFINITY'/>"
+	settle
+	is_offered
 }

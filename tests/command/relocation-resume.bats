@@ -334,6 +334,17 @@ survives_each_kill() { # LEAST-CHANGES MOVES WORD...
 	run -0 relevo drill --end --timeout=60s
 }
 
+@test "relevo drill --end fails for a VM that cannot start, but not for one that was stopped" {
+	kill_after 2 drill site a --folder="$PWD/drills"
+	crm_resource --resource db --meta --set-parameter target-role --parameter-value Stopped
+	cibadmin --create --scope constraints --xml-text "<rsc_location id='nowhere' rsc='web'>
+		<rule id='any' score='-INFINITY'><expression id='name' attribute='#uname' operation='defined'/></rule></rsc_location>"
+	settle
+	run -1 relevo drill --end "${OPTIONS[@]}"
+	[[ $output == *"'web' runs nowhere"* && $output != *"'db'"* && $output != *"has failed back"* ]] || fail "$output"
+	has_no_trace
+}
+
 # bats test_tags=night
 @test "what a move on another host or of an older release has left is shown, and removed by the next command" {
 	local marker

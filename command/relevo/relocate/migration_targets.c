@@ -16,6 +16,7 @@
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "storage/storage_access.h"
+#include "storage/vm_needs.h"
 
 #define QUERY_MS   5000
 #define STORAGE_MS 25000 /* a host reports after 12 s that its storage hangs */
@@ -25,13 +26,21 @@ struct survey {
 	struct host_call *calls; /* one for each host */
 };
 
-/* The definition of a VM that live-migrates, if all hosts need it at this path; or NULL. */
+static bool changes_host(const struct service_move *service)
+{
+	return (service->change == MOVE_LIVE || service->change == MOVE_RESTART) && *service->to &&
+	       strcmp(service->to, service->home) != 0;
+}
+
+/* The definition of a VM that changes its host, if the target needs it there already; or NULL. */
 static const char *find_definition(const struct service_move *service, const xmlNode *cib)
 {
 	const xmlNode *primitive = cib_find_primitive(cib, service->id);
 	const char *path;
 
-	if (service->change != MOVE_LIVE || !primitive || cib_kind(primitive) != KIND_GUEST)
+	if (!changes_host(service) || !primitive || cib_kind(primitive) != KIND_GUEST)
+		return NULL;
+	if (service->change == MOVE_RESTART && vm_needs_file_provider(primitive))
 		return NULL;
 	path = cib_parameter(primitive, "config");
 	return *path == '/' && !definition_path_may_vary_in(cib, service->id, path) ? path : NULL;
@@ -77,7 +86,8 @@ static enum exit_code check_definitions(const struct service_moves *services, co
 		if (!paths[i])
 			continue;
 		words_add(&survey.paths, paths[i]);
-		add_once(&survey.hosts, services->each[i].home);
+		if (*services->each[i].home)
+			add_once(&survey.hosts, services->each[i].home);
 		add_once(&survey.hosts, services->each[i].to);
 	}
 	if (!survey.hosts.count)
@@ -85,12 +95,15 @@ static enum exit_code check_definitions(const struct service_moves *services, co
 	ask_hosts(&survey);
 	for (int i = 0; i < services->count && code == EXIT_OK; i++) {
 		const struct service_move *service = &services->each[i];
+		const char *remedy = "restore it; relevo doctor shows which hosts lack it";
 
-		if (paths[i] && reports(&survey, service->home, "present", paths[i]) &&
-			reports(&survey, service->to, "missing", paths[i]))
-			code = cli_error(0, arena_printf("copy it from '%s'", service->home),
-				"nothing was done: '%s' would migrate to '%s', which lacks its definition '%s'",
-				service->id, service->to, paths[i]);
+		if (!paths[i] || !reports(&survey, service->to, "missing", paths[i]))
+			continue;
+		if (reports(&survey, service->home, "present", paths[i]))
+			remedy = arena_printf("copy it from '%s'", service->home);
+		code = cli_error(0, remedy,
+			"nothing was done: '%s' would move to '%s', which lacks its definition '%s'",
+			service->id, service->to, paths[i]);
 	}
 	for (int i = 0; i < survey.hosts.count; i++)
 		free(survey.calls[i].text);
@@ -107,9 +120,7 @@ static int list_arrivals(
 		const struct service_move *service = &services->each[i];
 		const xmlNode *primitive = cib_find_primitive(cib, service->id);
 
-		if ((service->change == MOVE_LIVE || service->change == MOVE_RESTART) &&
-			*service->to && strcmp(service->to, service->home) != 0 && primitive &&
-			storage_access_applies(primitive))
+		if (changes_host(service) && primitive && storage_access_applies(primitive))
 			ret[count++] = (struct storage_access){ .vm = primitive,
 				.host = service->to,
 				.is_live = service->change == MOVE_LIVE };
@@ -151,4 +162,26 @@ enum exit_code migration_targets_check(const struct service_moves *services, con
 	enum exit_code code = check_definitions(services, cib);
 
 	return code == EXIT_OK ? check_storage(services, cib) : code;
+}
+
+enum exit_code migration_targets_check_round_trip(
+	const struct service_moves *services, const xmlDoc *cib)
+{
+	struct service_moves both = {
+		.each = arena_alloc((size_t)(2 * services->count + 1) * sizeof(*both.each)),
+		.count = 2 * services->count,
+	};
+
+	for (int i = 0; i < services->count; i++) {
+		const struct service_move *away = &services->each[i];
+
+		both.each[i] = *away;
+		both.each[services->count + i] = (struct service_move){
+			.id = away->id,
+			.change = away->change == MOVE_STOP ? MOVE_RESTART : away->change,
+			.home = away->to,
+			.to = away->home,
+		};
+	}
+	return migration_targets_check(&both, cib);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * The agent refuses a live migration to a host that lacks the VM's definition or storage, but
- * Pacemaker then restarts the VM. So the command looks first.
+ * Pacemaker learns that a host lacks a VM's definition or storage only when the migration or the
+ * start fails there, and then the VM is down. So the command looks first.
  */
 #ifndef RELEVO_MIGRATION_TARGETS_H
 #define RELEVO_MIGRATION_TARGETS_H
@@ -12,10 +12,13 @@
 #include "relocate/service_moves.h"
 
 /*
- * Refuses if a VM would live-migrate from a host that has its definition to a host that does not,
- * or would move to a host that does not reach its shared storage. A host that cannot be asked is no
- * reason, because these commands do not require ssh.
+ * Refuses if a VM would move to a host that lacks its definition, or does not reach its shared
+ * storage. A host that cannot be asked is no reason, because these commands do not require ssh.
  */
 enum exit_code migration_targets_check(const struct service_moves *services, const xmlDoc *cib);
+
+/* The same for the way there and for the way back. */
+enum exit_code migration_targets_check_round_trip(
+	const struct service_moves *services, const xmlDoc *cib);
 
 #endif

@@ -17,6 +17,7 @@
 #include "cluster/cluster_tools.h"
 #include "cluster/drain_state.h"
 #include "cluster/history.h"
+#include "cluster/resource_status.h"
 #include "cluster/scheduler.h"
 #include "fencing/sbd_config.h"
 #include "relocate/migrations.h"
@@ -97,15 +98,20 @@ static enum exit_code report_unfinished(const struct takeover *takeover, const c
 	return EXIT_PROBLEM;
 }
 
-/* Sets the `home` of each service that the timed constraints lead somewhere. */
+static bool is_home_of(const struct timed_home *home, const struct service_move *service)
+{
+	return strcmp(service->top, home->resource) == 0 &&
+	       service->kind == (home->promoted ? MOVE_PROMOTED : MOVE_PRIMITIVE);
+}
+
+/* Sets the `home` of each running service that the timed constraints lead somewhere. */
 static void read_homes(const xmlDoc *cib, struct service_moves *services)
 {
 	for (struct timed_home home = { 0 }; timed_constraints_next_home(cib, &home);)
 		for (int i = 0; i < services->count; i++) {
 			struct service_move *service = &services->each[i];
 
-			if (strcmp(service->top, home.resource) != 0 || !*service->home ||
-				service->kind != (home.promoted ? MOVE_PROMOTED : MOVE_PRIMITIVE))
+			if (!is_home_of(&home, service) || !*service->home)
 				continue;
 			service->home = arena_printf("%s", home.node);
 			service->change = MOVE_RESTART;
@@ -118,6 +124,24 @@ static const struct service_move *find_service_away(const struct service_moves *
 		if (services->each[i].change == MOVE_RESTART && !move_is_home(&services->each[i]))
 			return &services->each[i];
 	return NULL;
+}
+
+/* Reports each service that the drill has moved, and that is down although nobody has stopped it.
+ */
+static void report_services_down(struct relocation *relocation)
+{
+	const struct service_moves *services = &relocation->record->services;
+
+	for (struct timed_home home = { 0 }; timed_constraints_next_home(relocation->cib, &home);)
+		for (int i = 0; i < services->count; i++) {
+			const struct service_move *service = &services->each[i];
+
+			if (is_home_of(&home, service) && !*move_current_place(service) &&
+				!status_stays_stopped(service->element, service->id))
+				relocate_record_problem(relocation,
+					"'%s' runs nowhere: it did not start on '%s' (relevo status shows why)",
+					service->id, home.node);
+		}
 }
 
 static int keep_constraints(struct relocation *relocation)
@@ -141,7 +165,10 @@ static enum exit_code fail_back_drill(struct takeover *takeover)
 	r = relocate_fail_back(relocation, keep_constraints);
 	if (r == -EINPROGRESS)
 		return EXIT_PROBLEM;
-	return r < 0 ? report_unfinished(takeover, relocate_explain(r)) : EXIT_OK;
+	if (r < 0)
+		return report_unfinished(takeover, relocate_explain(r));
+	report_services_down(relocation);
+	return EXIT_OK;
 }
 
 static enum exit_code remove_leftovers(struct takeover *takeover)

@@ -13,7 +13,6 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cluster/allow_list.h"
-#include "cluster/constraints.h"
 #include "guest/host_list.h"
 #include "remote/reply.h"
 #include "remote/shell.h"
@@ -54,13 +53,8 @@ static bool has_migrate_option(const xmlNode *vm, const char *option)
 /* Any resource that a VM waits for may mount its files, unless it is known to do something else. */
 static bool needs_files_in_advance(const xmlNode *vm)
 {
-	if (*cib_parameter(vm, "mirrors") || has_migrate_option(vm, "--copy-storage"))
-		return false;
-	cib_each_primitive (other, xmlDocGetRootElement(vm->doc))
-		if (!cib_is_agent(other, guest_agents) && !cib_is_agent(other, address_agents) &&
-			!cib_is_agent(other, link_agents) && constraints_need(vm, other))
-			return false;
-	return !vm_needs_mirrors(vm).count;
+	return !has_migrate_option(vm, "--copy-storage") && !vm_needs_mirrors(vm).count &&
+	       !vm_needs_file_provider(vm);
 }
 
 bool storage_access_applies(const xmlNode *primitive)

@@ -230,6 +230,16 @@ bool vm_needs_are_checkable(const xmlNode *vm)
 	return !vm_needs_mirrors(vm).count && !vm_needs_other_resources(vm);
 }
 
+bool vm_needs_file_provider(const xmlNode *vm)
+{
+	cib_each_primitive (other, xmlDocGetRootElement(vm->doc))
+		if (!cib_is_agent(other, guest_agents) && !cib_is_agent(other, address_agents) &&
+			!cib_is_agent(other, link_agents) && !cib_is_agent(other, mirror_agents) &&
+			constraints_need(vm, other))
+			return true;
+	return false;
+}
+
 bool vm_needs_other_resources(const xmlNode *vm)
 {
 	const char *const *const kinds[] = { mount_agents, storage_agents, link_agents };

@@ -28,6 +28,9 @@ struct vm_needs vm_needs_read(const xmlNode *vm, const char *definition);
 /* The DRBD resources that a VM names, or that it must run with. */
 struct words vm_needs_mirrors(const xmlNode *vm);
 
+/* True if it needs a resource that may create or mount files, such as one of an unknown agent. */
+bool vm_needs_file_provider(const xmlNode *vm);
+
 /* True if other resources provide its files or interfaces, which exist only where those run. */
 bool vm_needs_other_resources(const xmlNode *vm);
 

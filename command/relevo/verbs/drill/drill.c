@@ -30,6 +30,7 @@
 #include "cluster/scheduler.h"
 #include "ocf/param.h"
 #include "relocate/health_checks.h"
+#include "relocate/migration_targets.h"
 #include "relocate/probe.h"
 #include "relocate/relocate.h"
 #include "relocate/relocate_resume.h"
@@ -242,7 +243,7 @@ static enum exit_code predict_moves(struct relocation *relocation)
 	}
 	if (!changes && !relocation->fence_target && !relocation->fault)
 		return cli_error(0, NULL, "nothing would move: no movable service runs there");
-	return EXIT_OK;
+	return migration_targets_check_round_trip(services, relocation->cib);
 }
 
 /* Refuses if the cluster is unhealthy or busy, or if the affected nodes cannot be fenced safely. */
@@ -442,7 +443,8 @@ static enum exit_code resume_or_perform(
 		return EXIT_PROBLEM;
 	}
 	if (code == EXIT_OK && resumption.repeated)
-		cli_print_line(resumption.output, "The interrupted drill has failed back.");
+		cli_print_line(resumption.output, "The interrupted drill has %s.",
+			resumption.failed ? "ended with a problem" : "failed back");
 	else if (code == EXIT_OK && kind)
 		code = perform_drill(kind, marker);
 	else if (code == EXIT_OK)
