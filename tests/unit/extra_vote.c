@@ -880,12 +880,15 @@ static unsigned judge_settled(struct cluster cluster)
 
 static uint32_t *find_slot(const struct cluster *cluster)
 {
-	const uint8_t *bytes = (const uint8_t *)cluster;
-	uint32_t at = 2166136261; /* FNV-1a */
+	uint64_t words[(sizeof(*cluster) + 7) / 8] = { 0 }, hash = 0;
+	uint32_t at;
 
-	for (size_t k = 0; k < sizeof(*cluster); k++)
-		at = (at ^ bytes[k]) * 16777619;
-	for (at %= 2 * MAX_STATES; slots[at]; at = (at + 1) % (2 * MAX_STATES))
+	memcpy(words, cluster, sizeof(*cluster));
+	for (size_t k = 0; k < sizeof(words) / sizeof(*words); k++) {
+		hash = (hash ^ words[k]) * 0x9e3779b97f4a7c15;
+		hash ^= hash >> 32;
+	}
+	for (at = hash % (2 * MAX_STATES); slots[at]; at = (at + 1) % (2 * MAX_STATES))
 		if (memcmp(&states[slots[at] - 1].cluster, cluster, sizeof(*cluster)) == 0)
 			break;
 	return &slots[at];
@@ -927,6 +930,21 @@ static void expand(uint32_t parent, bool by_faults)
 		}
 }
 
+static unsigned broken_promises(void)
+{
+	unsigned found = 0;
+
+	for (int promise = 0; promise < PROMISES; promise++)
+		found |= broken_at[promise] ? BIT(promise) : 0;
+	return found;
+}
+
+/* A mutant only has to break certain promises, so its search ends there. */
+static bool is_mutant_caught(void)
+{
+	return scenario->mutant && (broken_promises() & scenario->breaks) == scenario->breaks;
+}
+
 /* Finds the states with no fault, then those with one more, and so on. */
 static void search(void)
 {
@@ -943,8 +961,11 @@ static void search(void)
 	for (int count = 0; level < state_count; count++) {
 		uint32_t end;
 
-		for (uint32_t at = level; at < state_count; at++)
+		for (uint32_t at = level; at < state_count; at++) {
+			if (is_mutant_caught())
+				return;
 			expand(at, false);
+		}
 		for (end = state_count; level < end; level++)
 			if (count < scenario->faults)
 				expand(level, true);
@@ -1007,13 +1028,10 @@ static const struct scenario scenarios[] = {
 
 static void try_scenario(bool prints)
 {
-	unsigned found = 0;
 	bool as_expected;
 
 	search();
-	for (int promise = 0; promise < PROMISES; promise++)
-		found |= broken_at[promise] ? BIT(promise) : 0;
-	as_expected = (scenario->mutant ? found & scenario->breaks : found) == scenario->breaks;
+	as_expected = scenario->mutant ? is_mutant_caught() : broken_promises() == scenario->breaks;
 	ok(as_expected, "%s%s", scenario->mutant ? "a promise breaks " : "", scenario->text);
 	printf("# %u states\n", state_count);
 	for (int promise = 0; promise < PROMISES; promise++) {
