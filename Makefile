@@ -7,6 +7,7 @@ PREFIX  ?= /usr
 DESTDIR ?=
 CFLAGS  ?= -O2 -g
 LAB     ?= uml
+PCH     :=
 
 libexec := $(PREFIX)/libexec/relevo
 ocf     := $(PREFIX)/lib/ocf/resource.d/relevo
@@ -169,10 +170,15 @@ $(B)/obj/tests/unit/extra_vote.o: private override CFLAGS += -O2 -fno-sanitize=a
 $(B)/obj/fence/daemons/relevo-quorumd/extra_vote.o: private override CFLAGS += -O2
 endif
 
+# PCH: the file into which clang precompiles the system headers. It fits only objects with the same -O.
+with_pch = $(if $(and $(PCH),$(filter-out extra_vote.o,$(@F))),-include-pch $(PCH))
+$(PCH): tests/support/system_headers.h $(B)/flags
+	$(quiet)$(CC) $(CPPFLAGS) $(CFLAGS) -x c-header -o $@ $<
+
 # What the compiler says stays beside the object: the tests want nothing of it.
-$(B)/obj/%.o: %.c $(B)/flags
+$(B)/obj/%.o: %.c $(B)/flags | $(PCH)
 	$(say)CC $<; [ -d $(@D) ] || mkdir -p $(@D)
-	$(quiet)$(CC) $(CPPFLAGS) $(CFLAGS) $(nowhere) -c -o $@ $< 2>$(@:.o=.said); \
+	$(quiet)$(CC) $(CPPFLAGS) $(CFLAGS) $(with_pch) $(nowhere) -c -o $@ $< 2>$(@:.o=.said); \
 		code=$$?; [ ! -s $(@:.o=.said) ] || cat $(@:.o=.said) >&2; exit $$code
 
 $(filter-out $(agent_objects),$(objects)) $(commands:$(B)/%=$(B)/obj/%.o): | $(texts)

@@ -26,6 +26,9 @@ def objects_of(*patterns: str) -> set[str]:
 
 
 def main(directory: Path, make: list[str]) -> int:
+    precompiled = directory / "system_headers.pch"
+    precompiled.unlink(missing_ok=True)  # clang refuses it after an upgrade of any header
+    make = [*make, f"PCH={precompiled}"]
     definers: dict[str, set[str]] = {}
     for symbol, name in symbols(ORDINARY, objects_of("agents/*/**/*.c", "command/*/**/*.c", "fence/*/**/*.c", "lib/**/*.c"),
                                 "--defined-only"):
