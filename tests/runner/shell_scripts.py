@@ -82,7 +82,7 @@ def function_complaints(root: Path) -> Iterator[str]:
         for name, body in zip(definitions[::2], definitions[1::2]):
             if name in homes:
                 yield f"{home}: {name} is also defined in {homes[name]}"
-            if not body.startswith(" (\n"):
+            if not body.startswith((" (\n", " {\n")):
                 yield f"{home}: {name} is never sent to a host (write `{name}() (`)"
             homes[name], callees[name] = home, re.findall(FUNCTION, body)
     for place, string in command_strings(root):

@@ -125,7 +125,7 @@ complaints_are() { # LINE...
 	check 'shell_scripts.function_complaints(root)'
 	complaints_are
 
-	printf '%s\n' '# unlike relevo_gro' 'relevo_gro() (' '	relevo_inner' ')' 'relevo_inner() {' '	relevo_gro' '}' >>$script
+	printf '%s\n' '# unlike relevo_gro' 'relevo_gro() (' '	relevo_inner' ')' 'relevo_inner()' '(' '	relevo_gro' ')' >>$script
 	write_file $C/remote/scripts/more.sh 'relevo_fail() (' '	exit 2' ')'
 	write_file $C/verbs/add.c '/* "relevo_gro" */' 'shell_command("relevo_grwo %s", volume);'
 	check 'shell_scripts.function_complaints(root)'

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* script_library: a function begins with the line "relevo_NAME() (" and ends with the line ")". */
+/*
+ * script_library: a function begins with the line "relevo_NAME() (" and ends with the line ")". One
+ * with braces instead runs in its caller's process, so it must not set variables or exit.
+ */
 #include "remote/script_library.h"
 
 #include <string.h>
 
+#include "base/cleanup.h"
 #include "cli/arena.h"
 #include "cli/words.h"
 
@@ -34,16 +38,40 @@ static const char library[] =
 #include "command/relevo/remote/scripts/xen.sh.h"
 	;
 
-/* The body of a function up to its closing parenthesis, or NULL if there is no such function. */
-static const char *find_body(const char *name)
+static const struct form {
+	const char *open, *close;
+	const char *prologue;
+} forms[] = {
+	{ "(", ")", "\tset -e\n" },
+	{ "{", "}", "" },
+};
+
+/* The body of a function of this form, or NULL if there is no such function. */
+static const char *find_body(const char *name, const struct form *form)
 {
-	const char *head = arena_printf("\n%s() (\n", name), *begin = strstr(library, head);
-	const char *end = begin ? strstr(begin, "\n)\n") : NULL;
+	const char *head = arena_printf("\n%s() %s\n", name, form->open);
+	const char *begin = strstr(library, head);
+	const char *end = begin ? strstr(begin, arena_printf("\n%s\n", form->close)) : NULL;
 
 	if (!end)
 		return NULL;
 	begin += strlen(head);
 	return arena_printf("%.*s", (int)(end - begin), begin);
+}
+
+/* A function and those that it calls, or "" if there is no such function. */
+static const char *define(const char *name, struct words *defined)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(forms); i++) {
+		const char *body = find_body(name, &forms[i]);
+
+		if (!body)
+			continue;
+		words_add(defined, name);
+		return arena_printf("%s%s() %s\n%s%s\n%s\n", script_definitions(body, defined), name,
+			forms[i].open, forms[i].prologue, body, forms[i].close);
+	}
+	return "";
 }
 
 const char *script_definitions(const char *text, struct words *defined)
@@ -53,18 +81,10 @@ const char *script_definitions(const char *text, struct words *defined)
 	while ((text = strstr(text, PREFIX))) {
 		int length = (int)strspn(text, "abcdefghijklmnopqrstuvwxyz0123456789_");
 		const char *name = arena_printf("%.*s", length, text);
-		const char *body = words_contain(defined, name) ? NULL : find_body(name);
 
 		text += length;
-		if (!body)
-			continue;
-		words_add(defined, name);
-		/* A reply has dozens of parts, and this function needs no process of its own. */
-		if (strcmp(name, "relevo_part") == 0)
-			definitions = arena_printf("%s%s() {\n%s\n}\n", definitions, name, body);
-		else
-			definitions = arena_printf("%s%s%s() (\n\tset -e\n%s\n)\n", definitions,
-				script_definitions(body, defined), name, body);
+		if (!words_contain(defined, name))
+			definitions = arena_printf("%s%s", definitions, define(name, defined));
 	}
 	return definitions;
 }

@@ -39,8 +39,9 @@ relevo_hypervisor_facts() (
 # True if the kernel lets a QEMU without privileges use io_uring, and QEMU was built with it.
 # Older kernels charge the rings to the limit of locked memory, which libvirt does not raise.
 relevo_has_io_uring() (
-	case $(uname -r) in [0-4].* | 5.[0-9] | 5.[0-9][!0-9]* | 5.1[01] | 5.1[01][!0-9]*) exit 1 ;; esac
-	! grep -qs '[12]' /proc/sys/kernel/io_uring_disabled && grep -qs liburing "$(command -v qemu-img)"
+	printf '%s\n' 5.12 "$(uname -r)" | sort -CV &&
+		! grep -qs '[12]' /proc/sys/kernel/io_uring_disabled &&
+		grep -qs liburing "$(command -v qemu-img)"
 )
 
 relevo_io_uring_facts() (

@@ -11,10 +11,10 @@ relevo_fail() (
 	exit 1
 )
 
-# NAME [DETAIL]: begins a part of a reply. See reply_part(). Hosts run it without a subshell.
-relevo_part() (
+# NAME [DETAIL]: begins a part of a reply. See reply_part().
+relevo_part() {
 	printf '\1%s\n' "$*"
-)
+}
 
 # REASON: ends a check that cannot be made. See PLAN_UNCHECKED.
 relevo_unchecked() (
