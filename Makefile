@@ -5,7 +5,7 @@ VERSION := 0.33.1
 B       ?= build
 PREFIX  ?= /usr
 DESTDIR ?=
-CFLAGS  ?= -O2 -g
+CFLAGS  ?= -O2 -g1
 LAB     ?= uml
 PCH     :=
 
