@@ -5,9 +5,9 @@ from xml.sax.saxutils import escape
 
 # What shortens the boot: no self-tests of ciphers, no patches for a real CPU's faults, no search for a
 # boot ROM on the card, no patches for a single CPU, no test of the timer, no files for tracing and slabs.
-COMMAND_LINE = ("console=ttyS0 quiet panic=1 tsc=unstable cryptomgr.notests mitigations=off noreplace-smp "
-                "no_timer_check initcall_blacklist=trace_eval_init,tracer_init_tracefs,"
-                "ftrace_check_for_weak_functions,slab_sysfs_init,crypto_kdf108_init")
+EMULATED = ("tsc=unstable noreplace-smp no_timer_check initcall_blacklist=trace_eval_init,tracer_init_tracefs,"
+            "ftrace_check_for_weak_functions,slab_sysfs_init,crypto_kdf108_init")
+COMMAND_LINE = f"console=ttyS0 quiet panic=1 cryptomgr.notests mitigations=off {EMULATED}"
 QUOTES = {"'": "&apos;"}
 
 # Without the capability libvirt reads the CPU's features from qemu by 2 questions in place of 400,

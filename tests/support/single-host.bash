@@ -19,8 +19,9 @@ setup_file() {
 	until_true 60 corosync-quorumtool -s
 	pacemakerd &>/dev/null 3>&- &
 	export PACEMAKER=$!
-	PAUSE=2 until_true 120 crm_attribute --name stonith-enabled --update false
-	until_true 120 sh -c 'crm_mon -1 | grep -q "Online:"'
+	PAUSE=1 until_true 120 crm_attribute --name dc-deadtime --update 1s
+	crm_attribute --name stonith-enabled --update false
+	PAUSE=1 until_true 120 sh -c 'crm_mon -1 | grep -q "Online:"'
 	crm_attribute --type rsc_defaults --name failure-timeout --update 600s # as relevo join does
 }
 
