@@ -281,6 +281,7 @@ load ../support/simulated-cluster.bash
 	pairs instance_attributes r1 drbd_resource=r1 role_by=consumer
 	RESOURCES+="<clone id='m1'><primitive id='r1' class='ocf' provider='relevo' type='mirror'>$XML</primitive></clone>"
 	start_cluster placement-strategy=balanced
+	rm /etc/relevo/old.xml
 	run -1 relevo doctor --skip=agent --timeout=60s
 	has "\(utilization\): node 'a' has no utilization cpu, .* old$" \
 		"\(utilization\): node 'c' has no utilization host_memory, .* old, far, listed$" \

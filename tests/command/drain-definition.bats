@@ -71,7 +71,7 @@ use_group() {
 refused() { # PATTERN SUBCOMMAND ARGUMENT...
 	run -2 relevo "${@:2}" --yes --timeout=60s --limit=10s
 	# shellcheck disable=SC2053 # a pattern
-	[[ ${lines[-1]} == *"nothing was done"*$1* ]] || fail "$output"
+	[[ ${lines[-1]} == *"nothing was moved"*$1* ]] || fail "$output"
 }
 
 # The drain gets as far as its question.
@@ -116,7 +116,7 @@ for one in json.load(sys.stdin)["findings"]:
 	set_parameter allow-migrate false --meta
 	set_parameter mirrors r0
 	is_offered
-	[[ $output != *"was not checked"* ]] || fail "$output"
+	[[ $output != *"storage of"* && $output == *"definitions on 'b' were not checked"* ]] || fail "$output"
 }
 
 # bats test_tags=night
@@ -148,7 +148,7 @@ for one in json.load(sys.stdin)["findings"]:
 	[[ $output == *"'a'"*/etc/relevo/web.xml* ]] || fail "$output"
 }
 
-@test "no drill, drain or move restarts a VM on a host without the definition, unless a resource may provide it" {
+@test "no drill, drain or move restarts a VM on a host without the definition" {
 	local drill=(--folder="$PWD/drills" --really)
 	stand_in stonith_admin ''
 	set_parameter allow-migrate false --meta
@@ -160,10 +160,18 @@ for one in json.load(sys.stdin)["findings"]:
 	refused "'web'*'a'*/etc/relevo/web.xml*copy it from 'b'" drill move web "${drill[@]}"
 	rm b/web.xml
 	refused "'web'*'b'*/etc/relevo/web.xml*restore it" drill move web "${drill[@]}"
+}
 
+@test "an xl file is checked too, and a definition is taken as provided only if it is on another file system" {
+	set_parameter allow-migrate false --meta
+	crm_resource --resource web --delete-parameter config
+	set_parameter xmfile /etc/relevo/web.cfg
 	cibadmin --create --scope resources --xml-text "<primitive id='files' class='ocf' provider='pacemaker' type='Dummy'/>"
 	cibadmin --create --scope constraints \
 		--xml-text "<rsc_colocation id='with' rsc='web' with-rsc='files' score='INFINITY'/>"
 	settle
+	echo 'name = "web"' | tee /run/web.cfg >/etc/relevo/web.cfg
+	refused "'web'*'b'*/etc/relevo/web.cfg" drain a
+	ln -sf /run/web.cfg /etc/relevo/web.cfg
 	is_offered
 }

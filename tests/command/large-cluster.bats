@@ -120,6 +120,13 @@ guest_nodes() { # COUNT
 	done
 }
 
+define_everywhere() { # VM...
+	local host vm
+	for host in "${HOSTS[@]}"; do
+		for vm; do echo '<domain/>' >"host/$host/$vm.xml"; done
+	done
+}
+
 json() { # EXPRESSION: of the file status.json, as `it`
 	python3 -c "import json; it = json.load(open('status.json')); print($1)"
 }
@@ -270,6 +277,7 @@ knows_guest_nodes() { # COUNT
 
 @test "the guest node of a stopped VM is no problem, and does not prevent a move" {
 	cluster 3 "$(guest_nodes 2) $(primitive vip vip ip=127.0.2.100)"
+	define_everywhere vm1 vm2
 	crm_resource --resource vm2 --meta --set-parameter target-role --parameter-value Stopped
 	/usr/sbin/crm_simulate --xml-file cib.xml --simulate --save-output next.xml >/dev/null
 	mv next.xml cib.xml
@@ -281,6 +289,7 @@ knows_guest_nodes() { # COUNT
 
 @test "drain and drill move a VM that is a guest node" {
 	cluster 3 "$(guest_nodes 3)"
+	define_everywhere vm1 vm2 vm3
 	for command in drain "drill --folder=$PWD/drills site"; do
 		# shellcheck disable=SC2086 # several words
 		run -2 relevo $command "${HOSTS[1]}" </dev/null

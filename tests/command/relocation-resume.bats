@@ -30,6 +30,8 @@ install_cluster() {
 	stand_in ssh <<<"exit 255"
 	stand_in settle <<-END
 		cd $PWD
+		# Pacemaker orders a failure and the later records of other nodes by their times, in seconds.
+		[ ! -s failing ] || sleep 1
 		limit=\$(CIB_file=cib.xml /usr/sbin/crm_attribute -qGn migration-limit -d none)
 		/usr/sbin/crm_simulate -x cib.xml -S -O next.xml \$(cat failing) |
 			awk -v limit=\$limit '/Resource action:/ { print \$4, \$5, \$7, "limit=" (limit + 0) }' >>actions
@@ -334,15 +336,35 @@ survives_each_kill() { # LEAST-CHANGES MOVES WORD...
 	run -0 relevo drill --end --timeout=60s
 }
 
-@test "relevo drill --end fails for a VM that cannot start, but not for one that was stopped" {
-	kill_after 2 drill site a --folder="$PWD/drills"
+# db is stopped on purpose, and no node may run web.
+take_vms_down() {
 	crm_resource --resource db --meta --set-parameter target-role --parameter-value Stopped
 	cibadmin --create --scope constraints --xml-text "<rsc_location id='nowhere' rsc='web'>
 		<rule id='any' score='-INFINITY'><expression id='name' attribute='#uname' operation='defined'/></rule></rsc_location>"
 	settle
-	run -1 relevo drill --end "${OPTIONS[@]}"
-	[[ $output == *"'web' runs nowhere"* && $output != *"'db'"* && $output != *"has failed back"* ]] || fail "$output"
+}
+
+reports_web_down() { # SUBCOMMAND ARGUMENT...
+	run -1 relevo "$@" "${OPTIONS[@]}"
+	[[ $output == *"'web' runs nowhere"* && $output != *"'db' runs"* && $output != *"has failed back"* ]] || fail "$output"
+}
+
+@test "relevo drill --end fails for a VM that cannot start, but not for one that was stopped, also after the expiry" {
+	kill_after 2 drill site a --folder="$PWD/drills"
+	take_vms_down
+	sed -E 's/ (start|end)="2[0-9]{3}-/ \1="2001-/g' cib.xml >expired.xml
+	reports_web_down drill --end
 	has_no_trace
+	mv expired.xml cib.xml
+	reports_web_down drill --end
+	has_no_trace
+}
+
+@test "so does the repetition of an interrupted relevo drain --end" {
+	relevo drain a "${OPTIONS[@]}"
+	kill_after 2 drain a --end
+	take_vms_down
+	reports_web_down drain a --end
 }
 
 # bats test_tags=night

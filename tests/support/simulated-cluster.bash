@@ -73,6 +73,7 @@ allow() { # RESOURCE HOST...
 }
 
 vm() { # NAME GIB HOME [META-ATTRIBUTE=VALUE...]; PARAMETER and UTILIZATION add a NAME=VALUE
+	[ -e "/etc/relevo/$1.xml" ] || echo '<domain/>' >"/etc/relevo/$1.xml"
 	RESOURCES+="<primitive id='$1' class='ocf' provider='relevo' type='domain'>"
 	pairs instance_attributes "$1" "config=/etc/relevo/$1.xml" ${PARAMETER:+"$PARAMETER"} && RESOURCES+=$XML
 	pairs utilization "$1" host_memory=$(($2 * 1024)) ${UTILIZATION:+"$UTILIZATION"} && RESOURCES+=$XML

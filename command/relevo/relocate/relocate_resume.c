@@ -52,6 +52,13 @@ static bool is_same_command(const struct takeover *takeover)
 	       host_name_equal(earlier->detail, present->detail);
 }
 
+/* True if the present command is the one that completes the earlier one. */
+static bool finishes_earlier(const struct takeover *takeover)
+{
+	return is_same_command(takeover) || (takeover->earlier.marker.kind == RELOCATION_DRILL &&
+						    takeover->resumption->ends_drill);
+}
+
 /* True if the present command drains the drained node or site again, or ends its drain. */
 static bool concerns_drain(const struct relocation_marker *command, const xmlDoc *cib)
 {
@@ -126,18 +133,34 @@ static const struct service_move *find_service_away(const struct service_moves *
 	return NULL;
 }
 
-/* Reports each service that the drill has moved, and that is down although nobody has stopped it.
- */
+/* True if the administrator has stopped the service, or another member of its group. */
+static bool is_kept_stopped(
+	const struct service_moves *services, const struct service_move *service)
+{
+	for (int i = 0; i < services->count; i++) {
+		const struct service_move *member = &services->each[i];
+		const xmlNode *instance = xml_child(member->element, "resource");
+
+		if (strcmp(member->top, service->top) == 0 &&
+			status_stays_stopped(
+				member->element, instance ? xml_get(instance, "id") : member->id))
+			return true;
+	}
+	return false;
+}
+
+/* Reports each service that was to fail back, and that is down although nobody has stopped it. */
 static void report_services_down(struct relocation *relocation)
 {
 	const struct service_moves *services = &relocation->record->services;
+	struct timed_home home = { .with_expired = true };
 
-	for (struct timed_home home = { 0 }; timed_constraints_next_home(relocation->cib, &home);)
+	while (timed_constraints_next_home(relocation->cib, &home))
 		for (int i = 0; i < services->count; i++) {
 			const struct service_move *service = &services->each[i];
 
 			if (is_home_of(&home, service) && !*move_current_place(service) &&
-				!status_stays_stopped(service->element, service->id))
+				!is_kept_stopped(services, service))
 				relocate_record_problem(relocation,
 					"'%s' runs nowhere: it did not start on '%s' (relevo status shows why)",
 					service->id, home.node);
@@ -222,6 +245,8 @@ static enum exit_code complete_earlier(struct takeover *takeover, bool fails_bac
 		relocate_record_problem(relocation,
 			"'%s' did not start on '%s' (relevo status shows why)", away->id,
 			away->home);
+	else if (kind == RELOCATION_FAILBACK)
+		report_services_down(relocation);
 	return fails_back ? fail_back_drill(takeover) : remove_leftovers(takeover);
 }
 
@@ -297,7 +322,7 @@ static enum exit_code take_over(struct takeover *takeover)
 	bool is_drill = earlier->marker.kind == RELOCATION_DRILL;
 	bool is_drain = earlier->marker.kind == RELOCATION_DRAIN;
 	bool is_complete_drain = is_drain && !earlier->has_marker;
-	bool fails_back = is_drill && (resumption->ends_drill || is_same_command(takeover));
+	bool fails_back = is_drill && finishes_earlier(takeover);
 	enum exit_code code = EXIT_OK;
 	char why[REASON_MAX];
 	int r;
@@ -324,7 +349,7 @@ static enum exit_code take_over(struct takeover *takeover)
 	r = is_complete_drain ? 0 : is_still_there(takeover, why);
 	if (r <= 0)
 		return r < 0 ? report_unfinished(takeover, why) : EXIT_OK;
-	resumption->repeated = fails_back || is_same_command(takeover);
+	resumption->repeated = finishes_earlier(takeover);
 	return complete_earlier(takeover, fails_back);
 }
 
@@ -345,6 +370,9 @@ static enum exit_code sweep_expired(struct takeover *takeover)
 				"%s has expired, and '%s' has not returned (relevo move moves it)",
 				takeover->description, migration->id);
 	}
+	if (!*takeover->record.problem && finishes_earlier(takeover) &&
+		scheduler_is_idle(takeover->record.services.document))
+		report_services_down(relocation);
 	return remove_leftovers(takeover);
 }
 

@@ -280,7 +280,8 @@ bool timed_constraints_next_home(const xmlDoc *cib, struct timed_home *home)
 
 	do
 		home->element = next_location(cib, PREFIX "home-", home->element);
-	while (home->element && timed_constraint_end(home->element) <= time(NULL));
+	while (home->element && !home->with_expired &&
+		timed_constraint_end(home->element) <= time(NULL));
 	rule = xml_child(home->element, "rule");
 	home->resource = xml_get(home->element, "rsc");
 	home->node = xml_get(xml_child(rule, "expression"), "value");

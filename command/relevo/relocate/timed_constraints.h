@@ -33,6 +33,7 @@ struct timed_constraints {
 
 /* A constraint that leads a resource to a node. The strings belong to the CIB. */
 struct timed_home {
+	bool with_expired; /* set by the caller */
 	const xmlNode *element;
 	const char *resource, *node;
 	bool promoted;

@@ -634,7 +634,8 @@ static void add_migration(struct service_moves *migrations, const xmlDoc *cib,
 {
 	const xmlNode *primitive = cib_find_primitive(xmlDocGetRootElement(cib), service->id);
 
-	if (service->change == MOVE_NONE && *service->home && primitive)
+	if (service->change == MOVE_NONE && *service->home && primitive &&
+		strcmp(service->home, node) != 0)
 		migrations->each[migrations->count++] = (struct service_move){
 			.id = service->id,
 			.change = cib_is_true(cib_meta(primitive, "allow-migrate")) ? MOVE_LIVE
@@ -706,11 +707,11 @@ static enum exit_code end_drain(struct relocation *relocation, enum drain_action
 		cli_print_line(stdout, "%s is not drained", name);
 		return EXIT_OK;
 	}
-	if (migration_targets_check(&migrations, relocation->cib) != EXIT_OK)
-		return action == DRAIN_END ? EXIT_REFUSED : EXIT_PROBLEM;
 	/* These VMs are down, and must not wait for a resync or for another host to return. */
 	if (waits && write_constraints(relocation, add_releases, why) < 0)
 		cli_error(0, NULL, "the VMs without failover wait for the failback: %s", why);
+	if (migration_targets_check(&migrations, relocation->cib) != EXIT_OK)
+		return action == DRAIN_END ? EXIT_REFUSED : EXIT_PROBLEM;
 	if (!waits) /* the host that they were to go to may be down */
 		relocate_remove_limit(relocation);
 	r = !waits    ? remove_constraints(relocation)
@@ -787,7 +788,8 @@ enum exit_code drain_host(const char *name, enum drain_action action)
 	enum exit_code code = relocate_resume(&resumption);
 
 	if (code == EXIT_OK && action == DRAIN_END && resumption.repeated)
-		cli_print_line(stdout, "The failback to %s has ended.", name);
+		cli_print_line(stdout, "The failback to %s has ended%s.", name,
+			resumption.failed ? " with a problem" : "");
 	else if (code == EXIT_OK)
 		code = query_and_run(&marker, action, resumption.repeated);
 	return resumption_exit_code(&resumption, code);

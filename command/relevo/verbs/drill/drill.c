@@ -436,15 +436,15 @@ static enum exit_code resume_or_perform(
 		.output = options.json ? stderr : stdout,
 	};
 	enum exit_code code = relocate_resume(&resumption);
+	const char *outcome = resumption.failed ? "ended with a problem" : "failed back";
 
 	if (code == EXIT_OK && resumption.repeated && kind) {
 		cli_error(0, "run the command again for a new drill",
-			"the interrupted drill has failed back, and has no report");
+			"the interrupted drill has %s, and has no report", outcome);
 		return EXIT_PROBLEM;
 	}
 	if (code == EXIT_OK && resumption.repeated)
-		cli_print_line(resumption.output, "The interrupted drill has %s.",
-			resumption.failed ? "ended with a problem" : "failed back");
+		cli_print_line(resumption.output, "The interrupted drill has %s.", outcome);
 	else if (code == EXIT_OK && kind)
 		code = perform_drill(kind, marker);
 	else if (code == EXIT_OK)
