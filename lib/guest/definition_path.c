@@ -47,7 +47,7 @@ static bool has_varying_claim(const xmlNode *element)
 	return sets_claim(element, has_rule);
 }
 
-static bool claim_may_vary(const xmlNode *primitive)
+bool definition_path_has_rules(const xmlNode *primitive)
 {
 	for (const xmlNode *element = primitive; element && !xml_named(element, "resources");
 		element = element->parent)
@@ -85,19 +85,24 @@ static bool may_mount(const xmlNode *primitive, const char *path, const char *re
 	       (resolved && resolved_directory && is_below(resolved, resolved_directory));
 }
 
-bool definition_path_may_vary_in(const xmlNode *cib, const char *instance, const char *config)
+bool definition_path_may_be_mounted(const xmlNode *cib, const char *config)
 {
-	/* An instance of a unique clone is called ID:NUMBER. */
-	auto_free char *id = strndup(instance, strcspn(instance, ":"));
 	auto_free char *resolved = realpath(config, NULL);
-	const xmlNode *own = id ? cib_find_primitive(cib, id) : NULL;
 
-	if (!id || (own && claim_may_vary(own)))
-		return true;
 	cib_each_primitive (primitive, cib)
 		if (may_mount(primitive, config, resolved))
 			return true;
 	return false;
+}
+
+static bool may_vary_in(const xmlNode *cib, const char *instance, const char *config)
+{
+	/* An instance of a unique clone is called ID:NUMBER. */
+	auto_free char *id = strndup(instance, strcspn(instance, ":"));
+	const xmlNode *own = id ? cib_find_primitive(cib, id) : NULL;
+
+	return !id || (own && definition_path_has_rules(own)) ||
+	       definition_path_may_be_mounted(cib, config);
 }
 
 bool definition_path_may_vary(const struct domain_claim *claim, const struct deadline *deadline)
@@ -112,8 +117,8 @@ bool definition_path_may_vary(const struct domain_claim *claim, const struct dea
 	if (r != PACEMAKER_DONE)
 		return r != PACEMAKER_AWAY && r != -ENOENT;
 	document = xml_read(text, call.size);
-	may_vary = !document || definition_path_may_vary_in(xmlDocGetRootElement(document),
-					claim->instance, claim->config);
+	may_vary = !document ||
+		   may_vary_in(xmlDocGetRootElement(document), claim->instance, claim->config);
 	xmlFreeDoc(document);
 	return may_vary;
 }

@@ -15,7 +15,10 @@
 /* False if the CIB rules out both, or if no cluster runs here. True if the CIB cannot be read. */
 bool definition_path_may_vary(const struct domain_claim *claim, const struct deadline *deadline);
 
-/* The same for a CIB that has been read. */
-bool definition_path_may_vary_in(const xmlNode *cib, const char *instance, const char *config);
+/* The first cause alone: the VM's parameters depend on the node or on the operation. */
+bool definition_path_has_rules(const xmlNode *primitive);
+
+/* The second cause alone: a resource may mount a file system that contains the path. */
+bool definition_path_may_be_mounted(const xmlNode *cib, const char *config);
 
 #endif

@@ -157,7 +157,7 @@ for one in json.load(sys.stdin)["findings"]:
 	refused "'web'*'b'*/etc/relevo/web.xml*copy it from 'a'" drill site a "${drill[@]}"
 	refused "'web'*'b'*/etc/relevo/web.xml" drain a
 	mv /etc/relevo/web.xml b
-	refused "'web'*'a'*/etc/relevo/web.xml*copy it from 'b'" drill move web "${drill[@]}"
+	refused "'web'*'a'*/etc/relevo/web.xml*another host" drill move web "${drill[@]}"
 	rm b/web.xml
 	refused "'web'*'b'*/etc/relevo/web.xml*restore it" drill move web "${drill[@]}"
 }
@@ -171,6 +171,11 @@ for one in json.load(sys.stdin)["findings"]:
 		--xml-text "<rsc_colocation id='with' rsc='web' with-rsc='files' score='INFINITY'/>"
 	settle
 	echo 'name = "web"' | tee /run/web.cfg >/etc/relevo/web.cfg
+	refused "'web'*'b'*/etc/relevo/web.cfg" drain a
+	cibadmin --create --scope resources --xml-text "<primitive id='pool' class='ocf' provider='heartbeat' type='ZFS'/>"
+	settle
+	refused "'web'*'b'*/etc/relevo/web.cfg" drain a
+	rm /etc/relevo/web.cfg
 	refused "'web'*'b'*/etc/relevo/web.cfg" drain a
 	ln -sf /run/web.cfg /etc/relevo/web.cfg
 	is_offered

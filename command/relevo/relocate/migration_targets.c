@@ -22,40 +22,50 @@
 #define QUERY_MS   5000
 #define STORAGE_MS 25000 /* a host reports after 12 s that its storage hangs */
 
-/* The definitions that must exist before VMs start, and the hosts' replies about them. */
+/* A host on which a VM will have to start or arrive. */
+struct arrival {
+	const struct service_move *vm;
+	const char *host, *path;
+	bool may_be_mounted; /* a resource of the cluster may bring the definition to the host */
+};
+
 struct survey {
+	struct arrival *arrivals;
+	int count;
 	struct words hosts, paths;
 	struct host_call *calls; /* one for each host */
 };
 
-static bool starts_anew(const struct service_move *service)
+static bool has_target(const struct service_move *service)
 {
 	return (service->change == MOVE_LIVE || service->change == MOVE_RESTART) && *service->to;
-}
-
-/* The definition of a VM that migrates or restarts, if all hosts need it at this path; or NULL. */
-static const char *find_definition(const struct service_move *service, const xmlNode *cib)
-{
-	const xmlNode *primitive = cib_find_primitive(cib, service->id);
-	const char *path;
-
-	if (!starts_anew(service) || !primitive || cib_kind(primitive) != KIND_GUEST)
-		return NULL;
-	path = hypervisor_resource_file(primitive);
-	return *path == '/' && !definition_path_may_vary_in(cib, service->id, path) ? path : NULL;
-}
-
-/* True if a resource that starts on the target just before the VM may bring its definition. */
-static bool may_be_provided(const struct service_move *service, const xmlNode *cib)
-{
-	return service->change == MOVE_RESTART &&
-	       vm_needs_file_provider(cib_find_primitive(cib, service->id));
 }
 
 static void add_once(struct words *list, const char *word)
 {
 	if (!words_contain(list, word))
 		words_add(list, word);
+}
+
+static void add_arrival(
+	struct survey *survey, const struct service_move *vm, const char *host, const xmlNode *cib)
+{
+	const xmlNode *primitive = cib_find_primitive(cib, vm->id);
+	const char *path = primitive ? hypervisor_resource_file(primitive) : "";
+
+	if (*path != '/' || cib_kind(primitive) != KIND_GUEST ||
+		definition_path_has_rules(primitive))
+		return;
+	survey->arrivals[survey->count++] = (struct arrival){
+		.vm = vm,
+		.host = host,
+		.path = path,
+		.may_be_mounted = definition_path_may_be_mounted(cib, path) ||
+				  (vm->change != MOVE_LIVE && vm_needs_file_provider(primitive)),
+	};
+	add_once(&survey->paths, path);
+	add_once(&survey->hosts, vm->home);
+	add_once(&survey->hosts, host);
 }
 
 static void ask_hosts(struct survey *survey)
@@ -73,81 +83,86 @@ static void ask_hosts(struct survey *survey)
 
 static const struct host_call *find_call(const struct survey *survey, const char *host)
 {
-	for (int i = 0; i < survey->hosts.count; i++)
-		if (strcmp(survey->calls[i].host, host) == 0)
-			return &survey->calls[i];
-	return NULL;
+	const struct host_call *call = survey->calls;
+
+	while (strcmp(call->host, host) != 0)
+		call++;
+	return call;
 }
 
-/* True if the host's reply has the line "STATE PATH". */
-static bool reports(
-	const struct survey *survey, const char *host, const char *state, const char *path)
-{
-	const struct host_call *call = find_call(survey, host);
+enum presence { PRESENCE_UNKNOWN, PRESENCE_MISSING, PRESENCE_LOCAL, PRESENCE_MOUNTED };
 
-	return call && strstr(call->text, arena_printf("%s %s\n", state, path));
+static enum presence find_presence(const struct survey *survey, const char *host, const char *path)
+{
+	static const char *const states[] = {
+		[PRESENCE_MISSING] = "missing",
+		[PRESENCE_LOCAL] = "local",
+		[PRESENCE_MOUNTED] = "mounted",
+	};
+
+	for (enum presence state = PRESENCE_MISSING; state <= PRESENCE_MOUNTED; state++)
+		if (strstr(find_call(survey, host)->text,
+			    arena_printf("%s %s\n", states[state], path)))
+			return state;
+	return PRESENCE_UNKNOWN;
 }
 
-static enum exit_code check_definition(const struct survey *survey,
-	const struct service_move *service, const char *path, const xmlNode *cib)
+/*
+ * A host may lack a definition only if a resource may mount it there, and the VM's present host
+ * does have it on a file system other than its system disk. Adds the hosts that leave this open to
+ * `silent`.
+ */
+static enum exit_code check_arrival(
+	const struct survey *survey, const struct arrival *arrival, struct words *silent)
 {
-	const char *remedy = "restore it; relevo doctor shows which hosts lack it";
+	const char *home = arrival->vm->home;
+	enum presence at_target = find_presence(survey, arrival->host, arrival->path);
+	enum presence at_home = find_presence(survey, home, arrival->path);
+	bool can_copy = at_home == PRESENCE_LOCAL || at_home == PRESENCE_MOUNTED;
 
-	if (!reports(survey, service->to, "missing", path))
+	if (at_target == PRESENCE_UNKNOWN)
+		add_once(silent, arrival->host);
+	if (at_target != PRESENCE_MISSING ||
+		(arrival->may_be_mounted && at_home == PRESENCE_MOUNTED))
 		return EXIT_OK;
-	if (may_be_provided(service, cib) && !reports(survey, service->home, "local", path))
+	if (arrival->may_be_mounted && at_home == PRESENCE_UNKNOWN) {
+		add_once(silent, home);
 		return EXIT_OK;
-	if (reports(survey, service->home, "present", path))
-		remedy = arena_printf("copy it from '%s'", service->home);
-	return cli_error(0, remedy,
-		"nothing was moved: '%s' would have to run on '%s', which lacks its definition '%s'",
-		service->id, service->to, path);
-}
-
-static void note_unchecked(
-	const struct survey *survey, const struct service_moves *services, const char *paths[])
-{
-	struct words silent = { 0 };
-
-	for (int i = 0; i < services->count; i++) {
-		const char *host = services->each[i].to;
-		const struct host_call *call = find_call(survey, host);
-
-		if (!paths[i] || words_contain(&silent, host) ||
-			reports(survey, host, "present", paths[i]) ||
-			reports(survey, host, "missing", paths[i]))
-			continue;
-		words_add(&silent, host);
-		cli_report("note", "the VMs' definitions on '%s' were not checked: %s", host,
-			call->status ? call->why : "only root can see them");
 	}
+	return cli_error(0,
+		can_copy ? arena_printf("copy it from '%s'", home)
+			 : "copy it from another host, or restore it",
+		"nothing was moved: '%s' would have to run on '%s', which lacks its definition '%s'",
+		arrival->vm->id, arrival->host, arrival->path);
 }
 
-static enum exit_code check_definitions(const struct service_moves *services, const xmlNode *cib)
+static enum exit_code check_definitions(
+	const struct service_moves *services, const xmlNode *cib, bool fails_back)
 {
-	const char **paths = arena_alloc((size_t)(services->count + 1) * sizeof(*paths));
-	struct survey survey = { 0 };
+	struct survey survey = { .arrivals = arena_alloc((size_t)(2 * services->count + 1) *
+							 sizeof(*survey.arrivals)) };
 	enum exit_code code = EXIT_OK;
+	struct words silent = { 0 };
 
 	for (int i = 0; i < services->count; i++) {
 		const struct service_move *service = &services->each[i];
 
-		paths[i] = find_definition(service, cib);
-		if (!paths[i])
-			continue;
-		add_once(&survey.paths, paths[i]);
-		if (*service->home)
-			add_once(&survey.hosts, service->home);
-		add_once(&survey.hosts, service->to);
+		if (has_target(service))
+			add_arrival(&survey, service, service->to, cib);
+		if (fails_back && move_leaves(service))
+			add_arrival(&survey, service, service->home, cib);
 	}
-	if (!survey.hosts.count)
+	if (!survey.count)
 		return EXIT_OK;
 	ask_hosts(&survey);
-	for (int i = 0; i < services->count && code == EXIT_OK; i++)
-		if (paths[i])
-			code = check_definition(&survey, &services->each[i], paths[i], cib);
-	if (code == EXIT_OK)
-		note_unchecked(&survey, services, paths);
+	for (int i = 0; i < survey.count && code == EXIT_OK; i++)
+		code = check_arrival(&survey, &survey.arrivals[i], &silent);
+	for (int i = 0; i < silent.count && code == EXIT_OK; i++) {
+		const struct host_call *call = find_call(&survey, silent.word[i]);
+
+		cli_report("note", "the VMs' definitions on '%s' were not checked: %s", call->host,
+			call->status ? call->why : "only root can see them");
+	}
 	for (int i = 0; i < survey.hosts.count; i++)
 		free(survey.calls[i].text);
 	return code;
@@ -163,7 +178,7 @@ static int list_arrivals(
 		const struct service_move *service = &services->each[i];
 		const xmlNode *primitive = cib_find_primitive(cib, service->id);
 
-		if (starts_anew(service) && strcmp(service->to, service->home) != 0 && primitive &&
+		if (has_target(service) && strcmp(service->to, service->home) != 0 && primitive &&
 			storage_access_applies(primitive))
 			ret[count++] = (struct storage_access){ .vm = primitive,
 				.host = service->to,
@@ -201,31 +216,10 @@ static enum exit_code check_storage(const struct service_moves *services, const 
 	return EXIT_OK;
 }
 
-enum exit_code migration_targets_check(const struct service_moves *services, const xmlDoc *cib)
+enum exit_code migration_targets_check(
+	const struct service_moves *services, const xmlDoc *cib, bool fails_back)
 {
-	enum exit_code code = check_definitions(services, xmlDocGetRootElement(cib));
+	enum exit_code code = check_definitions(services, xmlDocGetRootElement(cib), fails_back);
 
 	return code == EXIT_OK ? check_storage(services, cib) : code;
-}
-
-enum exit_code migration_targets_check_round_trip(
-	const struct service_moves *services, const xmlDoc *cib)
-{
-	struct service_moves both = {
-		.each = arena_alloc((size_t)(2 * services->count + 1) * sizeof(*both.each)),
-		.count = 2 * services->count,
-	};
-
-	for (int i = 0; i < services->count; i++) {
-		const struct service_move *away = &services->each[i];
-
-		both.each[i] = *away;
-		both.each[services->count + i] = (struct service_move){
-			.id = away->id,
-			.change = away->change == MOVE_STOP ? MOVE_RESTART : away->change,
-			.home = away->to,
-			.to = away->home,
-		};
-	}
-	return migration_targets_check(&both, cib);
 }

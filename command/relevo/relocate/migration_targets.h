@@ -7,6 +7,7 @@
 #define RELEVO_MIGRATION_TARGETS_H
 
 #include <libxml/tree.h>
+#include <stdbool.h>
 
 #include "cli/message.h"
 #include "relocate/service_moves.h"
@@ -14,11 +15,9 @@
 /*
  * Refuses if a VM would move to a host that lacks its definition, or does not reach its shared
  * storage. A host that cannot be asked is no reason, because these commands do not require ssh.
+ * With `fails_back` the VMs will return, so their present hosts need the definitions too.
  */
-enum exit_code migration_targets_check(const struct service_moves *services, const xmlDoc *cib);
-
-/* The same for the way there and for the way back. */
-enum exit_code migration_targets_check_round_trip(
-	const struct service_moves *services, const xmlDoc *cib);
+enum exit_code migration_targets_check(
+	const struct service_moves *services, const xmlDoc *cib, bool fails_back);
 
 #endif

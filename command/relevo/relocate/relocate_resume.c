@@ -133,12 +133,11 @@ static const struct service_move *find_service_away(const struct service_moves *
 	return NULL;
 }
 
-/* True if the administrator has stopped the service, or another member of its group. */
+/* True if the administrator has stopped the service, or an earlier member of its group. */
 static bool is_kept_stopped(
 	const struct service_moves *services, const struct service_move *service)
 {
-	for (int i = 0; i < services->count; i++) {
-		const struct service_move *member = &services->each[i];
+	for (const struct service_move *member = services->each; member <= service; member++) {
 		const xmlNode *instance = xml_child(member->element, "resource");
 
 		if (strcmp(member->top, service->top) == 0 &&
@@ -347,17 +346,22 @@ static enum exit_code take_over(struct takeover *takeover)
 		return report_unfinished(takeover, relocate_explain(r));
 	}
 	r = is_complete_drain ? 0 : is_still_there(takeover, why);
+	if (r == 0 && finishes_earlier(takeover))
+		report_services_down(relocation);
 	if (r <= 0)
 		return r < 0 ? report_unfinished(takeover, why) : EXIT_OK;
 	resumption->repeated = finishes_earlier(takeover);
 	return complete_earlier(takeover, fails_back);
 }
 
-/* Constraints that have expired have no effect, so there is nothing to wait for. */
+/* Constraints that have expired have no effect. Only the command that finishes their work waits. */
 static enum exit_code sweep_expired(struct takeover *takeover)
 {
 	struct relocation *relocation = &takeover->relocation;
+	int r = finishes_earlier(takeover) ? relocate_await_idle(relocation, 0) : 0;
 
+	if (r < 0)
+		return report_unfinished(takeover, relocate_explain(r));
 	relocation->migrations.until = takeover->earlier.expires;
 	migrations_update(&relocation->migrations, takeover->record.services.document,
 		relocation->timeout_ms, NULL);
@@ -370,8 +374,7 @@ static enum exit_code sweep_expired(struct takeover *takeover)
 				"%s has expired, and '%s' has not returned (relevo move moves it)",
 				takeover->description, migration->id);
 	}
-	if (!*takeover->record.problem && finishes_earlier(takeover) &&
-		scheduler_is_idle(takeover->record.services.document))
+	if (!*takeover->record.problem && finishes_earlier(takeover))
 		report_services_down(relocation);
 	return remove_leftovers(takeover);
 }

@@ -552,7 +552,7 @@ static enum exit_code make_plan(struct move *move)
 	else
 		code = check_outcome(move, &after);
 	if (code == EXIT_OK)
-		code = migration_targets_check(&move->predicted, cib);
+		code = migration_targets_check(&move->predicted, cib, false);
 	if (code == EXIT_OK) {
 		describe_moves(move, &move->predicted, to);
 		describe_moves(move, &after, to);

@@ -255,14 +255,14 @@ relevo_pass_messages() (
 	exit "$status"
 )
 
-# FILE...: prints "present FILE" or "missing FILE" for each. Only root can tell that a file is missing.
-# Also prints "local FILE" for one that is on the host's system disk, whatever links lead there.
+# FILE...: prints "local FILE" for each that is on the host's system disk, "mounted FILE" for each on
+# another file system, and "missing FILE" for the others. Only root can tell that a file is missing.
 relevo_show_presence() (
 	for file; do
 		if [ -s "$file" ]; then
-			printf 'present %s\n' "$file"
 			case $(findmnt --noheadings --first-only --output TARGET --target "$file") in
 			/ | /etc) printf 'local %s\n' "$file" ;;
+			*) printf 'mounted %s\n' "$file" ;;
 			esac
 		elif [ "$(id -u)" = 0 ]; then
 			printf 'missing %s\n' "$file"

@@ -184,17 +184,24 @@ static void add_drain(const struct relocation *relocation, xmlNode *constraints)
 	relocation_marker_add(&relocation->marker, DRAIN_PREFIX, constraints);
 }
 
+/* The next constraint that keeps a VM without failover off a drained node, or NULL. */
+static const xmlNode *next_ban(const struct relocation *relocation, const xmlNode *ban)
+{
+	while ((ban = drain_next_constraint(relocation->cib, ban)))
+		if (is_drained_node(relocation, xml_get(ban, "node")) &&
+			cib_score(xml_get(ban, "score")) < 0)
+			break;
+	return ban;
+}
+
 /* Lifts the bans of the VMs without failover. The constraints remain as records of the drain. */
 static void add_releases(const struct relocation *relocation, xmlNode *constraints)
 {
-	for (const xmlNode *ban = drain_next_constraint(relocation->cib, NULL); ban;
-		ban = drain_next_constraint(relocation->cib, ban))
-		if (is_drained_node(relocation, xml_get(ban, "node")) &&
-			cib_score(xml_get(ban, "score")) < 0)
-			add_constraint(constraints,
-				&(struct service_move){
-					.top = xml_get(ban, "rsc"), .kind = MOVE_PRIMITIVE },
-				DRAIN_HOME_PREFIX, xml_get(ban, "node"), 0);
+	for (const xmlNode *ban = NULL; (ban = next_ban(relocation, ban));)
+		add_constraint(constraints,
+			&(struct service_move){
+				.top = xml_get(ban, "rsc"), .kind = MOVE_PRIMITIVE },
+			DRAIN_HOME_PREFIX, xml_get(ban, "node"), 0);
 }
 
 /* Writes the constraints that `add` adds, if there are any. */
@@ -615,7 +622,8 @@ static enum exit_code drain_nodes(
 		return EXIT_OK;
 	}
 	if (code == EXIT_OK)
-		code = migration_targets_check(&relocation->record->services, relocation->cib);
+		code = migration_targets_check(
+			&relocation->record->services, relocation->cib, false);
 	if (code == EXIT_OK)
 		relocate_plan_migrations(relocation, &relocation->record->services, relocation->cib,
 			action == DRAIN_START ? stdout : NULL);
@@ -710,13 +718,16 @@ static enum exit_code end_drain(struct relocation *relocation, enum drain_action
 	/* These VMs are down, and must not wait for a resync or for another host to return. */
 	if (waits && write_constraints(relocation, add_releases, why) < 0)
 		cli_error(0, NULL, "the VMs without failover wait for the failback: %s", why);
-	if (migration_targets_check(&migrations, relocation->cib) != EXIT_OK)
-		return action == DRAIN_END ? EXIT_REFUSED : EXIT_PROBLEM;
 	if (!waits) /* the host that they were to go to may be down */
 		relocate_remove_limit(relocation);
-	r = !waits    ? remove_constraints(relocation)
-	    : drained ? relocate_fail_back(relocation, remove_constraints)
-		      : relocate_await_health(relocation);
+	r = waits ? relocate_await_health(relocation) : remove_constraints(relocation);
+	if (r == 0 && waits && drained) {
+		/* Only now can a host that was rebooting be asked. */
+		if (migration_targets_check(&migrations, relocation->cib, false) != EXIT_OK)
+			return action == DRAIN_END && !next_ban(relocation, NULL) ? EXIT_REFUSED
+										  : EXIT_PROBLEM;
+		r = relocate_fail_back(relocation, remove_constraints);
+	}
 	if (r == -EINPROGRESS)
 		return EXIT_PROBLEM;
 	if (r < 0) {

@@ -243,7 +243,7 @@ static enum exit_code predict_moves(struct relocation *relocation)
 	}
 	if (!changes && !relocation->fence_target && !relocation->fault)
 		return cli_error(0, NULL, "nothing would move: no movable service runs there");
-	return migration_targets_check_round_trip(services, relocation->cib);
+	return migration_targets_check(services, relocation->cib, true);
 }
 
 /* Refuses if the cluster is unhealthy or busy, or if the affected nodes cannot be fenced safely. */
