@@ -180,3 +180,28 @@ for one in json.load(sys.stdin)["findings"]:
 	ln -sf /run/web.cfg /etc/relevo/web.cfg
 	is_offered
 }
+
+@test "a drain does not stop a VM without failover whose own host lacks the definition" {
+	cibadmin --create --scope constraints --xml-text "<rsc_location id='web.allowed-local' rsc='web' resource-discovery='never'>
+		<rule id='others' score='-INFINITY'><expression id='web.allows.a' attribute='#uname' operation='ne' value='a'/></rule></rsc_location>"
+	rm -f /etc/relevo/web.xml
+	refused "'web'*'a'*/etc/relevo/web.xml" drain a
+	echo '<domain/>' >/etc/relevo/web.xml
+	is_offered
+}
+
+@test "the end of an interrupted drill moves no VM back to a host that has lost the definition" {
+	local drill
+	stand_in stonith_admin ''
+	set_parameter resource-stickiness 200 --meta
+	echo '<domain/>' | tee b/web.xml >/etc/relevo/web.xml
+	relevo drill move web --folder="$PWD/drills" --yes --timeout=60s 3>&- &
+	drill=$!
+	until_true 30 grep -q relevo-drill-home cib.xml
+	kill -KILL $drill
+	wait $drill || true
+	settle
+	rm /etc/relevo/web.xml
+	run -1 relevo drill --end --yes --timeout=60s --limit=10s
+	[[ $output == *"'web'"*"'a', which lacks its definition"* ]] || fail "$output"
+}

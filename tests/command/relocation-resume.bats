@@ -111,6 +111,19 @@ kill_after() { # CHANGE WORD...
 	[ $code = 137 ]
 }
 
+# db is stopped on purpose, and no node may run web.
+take_vms_down() {
+	crm_resource --resource db --meta --set-parameter target-role --parameter-value Stopped
+	cibadmin --create --scope constraints --xml-text "<rsc_location id='nowhere' rsc='web'>
+		<rule id='any' score='-INFINITY'><expression id='name' attribute='#uname' operation='defined'/></rule></rsc_location>"
+	settle
+}
+
+reports_web_down() { # SUBCOMMAND ARGUMENT...
+	run -1 relevo "$@" "${OPTIONS[@]}"
+	[[ $output == *"'web' runs nowhere"* && $output != *"'db' runs"* && $output != *"has failed back"* ]] || fail "$output"
+}
+
 # Runs a command while the cluster stands still, until it has written its constraints.
 begin_paused() { # WORD...
 	touch paused
@@ -336,19 +349,6 @@ survives_each_kill() { # LEAST-CHANGES MOVES WORD...
 	run -0 relevo drill --end --timeout=60s
 }
 
-# db is stopped on purpose, and no node may run web.
-take_vms_down() {
-	crm_resource --resource db --meta --set-parameter target-role --parameter-value Stopped
-	cibadmin --create --scope constraints --xml-text "<rsc_location id='nowhere' rsc='web'>
-		<rule id='any' score='-INFINITY'><expression id='name' attribute='#uname' operation='defined'/></rule></rsc_location>"
-	settle
-}
-
-reports_web_down() { # SUBCOMMAND ARGUMENT...
-	run -1 relevo "$@" "${OPTIONS[@]}"
-	[[ $output == *"'web' runs nowhere"* && $output != *"'db' runs"* && $output != *"has failed back"* ]] || fail "$output"
-}
-
 @test "relevo drill --end fails for a VM that cannot start, but not for one that was stopped, also after the expiry" {
 	kill_after 2 drill site a --folder="$PWD/drills"
 	take_vms_down
@@ -365,6 +365,12 @@ reports_web_down() { # SUBCOMMAND ARGUMENT...
 	kill_after 2 drain a --end
 	take_vms_down
 	reports_web_down drain a --end
+}
+
+@test "a failback that times out names the VM that runs nowhere" {
+	relevo drain a "${OPTIONS[@]}"
+	take_vms_down
+	reports_web_down drain a --end --limit=1s
 }
 
 # bats test_tags=night

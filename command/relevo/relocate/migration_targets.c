@@ -149,7 +149,7 @@ static enum exit_code check_definitions(
 
 		if (has_target(service))
 			add_arrival(&survey, service, service->to, cib);
-		if (fails_back && move_leaves(service))
+		if (service->change == MOVE_STOP || (fails_back && move_leaves(service)))
 			add_arrival(&survey, service, service->home, cib);
 	}
 	if (!survey.count)

@@ -15,7 +15,7 @@
 /*
  * Refuses if a VM would move to a host that lacks its definition, or does not reach its shared
  * storage. A host that cannot be asked is no reason, because these commands do not require ssh.
- * With `fails_back` the VMs will return, so their present hosts need the definitions too.
+ * A VM that stops needs the definition on its present host too, and with `fails_back` each VM does.
  */
 enum exit_code migration_targets_check(
 	const struct service_moves *services, const xmlDoc *cib, bool fails_back);

@@ -39,6 +39,7 @@
 #include "relocate/migration_estimate.h"
 #include "relocate/migration_limit.h"
 #include "relocate/migration_order.h"
+#include "relocate/migration_targets.h"
 #include "relocate/migrations.h"
 #include "relocate/probe.h"
 #include "relocate/relocation_record.h"
@@ -750,10 +751,13 @@ static void edit_for_failback(const struct relocation *relocation, xmlDoc *cib)
 	timed_constraints_add(&homes, &relocation->record->services, cib);
 }
 
-/* Asks the scheduler which services will return live. The failback begins even without an answer.
+/*
+ * Asks the scheduler which services will return live. The failback begins even without an answer.
+ * With `checks_targets`, returns false if a host lacks what a VM needs.
  */
-static void prepare_failback(struct relocation *relocation)
+static bool prepare_failback(struct relocation *relocation, bool checks_targets)
 {
+	bool may_begin = true;
 	struct deadline deadline = deadline_in(relocation->timeout_ms);
 	struct service_moves predicted;
 	xmlDoc *cib = NULL, *reply = NULL;
@@ -766,15 +770,21 @@ static void prepare_failback(struct relocation *relocation)
 	if (cib && scheduler_ask(cib, NULL, &deadline, &reply, why) == 0) {
 		service_moves_begin(reply, &predicted);
 		service_moves_predict(&predicted, reply);
-		relocate_plan_migrations(relocation, &predicted, cib, relocation->output);
+		may_begin = !checks_targets ||
+			    migration_targets_check(&predicted, cib, false) == EXIT_OK;
+		if (may_begin)
+			relocate_plan_migrations(relocation, &predicted, cib, relocation->output);
 		service_moves_free(&predicted);
 	} else {
 		relocate_record_problem(relocation,
 			"the migrations of the failback are neither limited nor checked: %s", why);
 	}
 	xmlFreeDoc(cib);
+	if (!may_begin)
+		return false;
 	extend_for_migrations(relocation);
 	relocate_prepare_migrations(relocation);
+	return true;
 }
 
 static int are_migrations_over(struct relocation *relocation, const xmlDoc *reply)
@@ -816,7 +826,7 @@ static int run_failback(struct relocation *relocation)
 		return r;
 	add_displaced(&relocation->record->services);
 	relocate_set_failback_times(relocation);
-	prepare_failback(relocation);
+	prepare_failback(relocation, false); /* the drill has checked both ways */
 	r = renew_constraints(relocation, earlier_signals);
 	return r < 0 ? r : poll_until(relocation, is_failback_complete, earlier_signals);
 }
@@ -845,8 +855,14 @@ static void finish_relocation(struct relocation *relocation)
 /* Reports that the cluster will finish the failback by itself. */
 static void leave_to_cluster(struct relocation *relocation, int r)
 {
+	const struct service_moves *services = &relocation->record->services;
 	char from[32] = "now";
 
+	for (int i = 0; i < services->count && r == -ETIMEDOUT; i++)
+		if (move_leaves(&services->each[i]) && !*move_current_place(&services->each[i]))
+			relocate_record_problem(relocation,
+				"'%s' runs nowhere (relevo status shows why)",
+				services->each[i].id);
 	if (relocation->failback_time > time(NULL))
 		strftime(from, sizeof(from), "%H:%M:%S", localtime(&relocation->failback_time));
 	relocate_record_problem(relocation,
@@ -920,7 +936,8 @@ int relocate_fail_back(struct relocation *relocation, int (*release)(struct relo
 		return r;
 	accept_current_places(&relocation->record->services);
 	relocate_set_failback_times(relocation);
-	prepare_failback(relocation);
+	if (!prepare_failback(relocation, true))
+		return -ENXIO;
 	r = renew_constraints(relocation, 0);
 	if (r == 0)
 		r = release(relocation);

@@ -114,7 +114,7 @@ bool relocate_release_signals(void);
  * Fails back the services that are not on their `home`. Waits for healthy nodes and DRBD resources,
  * writes the failback constraints, and calls `release` to remove the constraints that keep the
  * services away. Returns 0; -EINPROGRESS if the cluster finishes by itself; or another -errno, such
- * as -EINTR, if nothing was changed.
+ * as -EINTR, if nothing was changed. -ENXIO is a refusal by migration_targets_check().
  */
 int relocate_fail_back(
 	struct relocation *relocation, int (*release)(struct relocation *relocation));

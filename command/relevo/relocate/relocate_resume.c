@@ -148,22 +148,35 @@ static bool is_kept_stopped(
 	return false;
 }
 
-/* Reports each service that was to fail back, and that is down although nobody has stopped it. */
-static void report_services_down(struct relocation *relocation)
+static bool has_home(const xmlDoc *cib, const struct service_move *service)
 {
-	const struct service_moves *services = &relocation->record->services;
 	struct timed_home home = { .with_expired = true };
 
-	while (timed_constraints_next_home(relocation->cib, &home))
-		for (int i = 0; i < services->count; i++) {
-			const struct service_move *service = &services->each[i];
+	while (timed_constraints_next_home(cib, &home))
+		if (is_home_of(&home, service))
+			return true;
+	return false;
+}
 
-			if (is_home_of(&home, service) && !*move_current_place(service) &&
-				!is_kept_stopped(services, service))
-				relocate_record_problem(relocation,
-					"'%s' runs nowhere: it did not start on '%s' (relevo status shows why)",
-					service->id, home.node);
-		}
+/* The next service that was to fail back, and that is down although nobody has stopped it. */
+static const struct service_move *next_service_down(
+	const struct relocation *relocation, const struct service_move *last)
+{
+	const struct service_moves *services = &relocation->record->services;
+
+	for (const struct service_move *service = last ? last + 1 : services->each;
+		service < services->each + services->count; service++)
+		if (!*move_current_place(service) && has_home(relocation->cib, service) &&
+			!is_kept_stopped(services, service))
+			return service;
+	return NULL;
+}
+
+static void report_services_down(struct relocation *relocation)
+{
+	for (const struct service_move *down = NULL; (down = next_service_down(relocation, down));)
+		relocate_record_problem(
+			relocation, "'%s' runs nowhere (relevo status shows why)", down->id);
 }
 
 static int keep_constraints(struct relocation *relocation)
@@ -187,6 +200,9 @@ static enum exit_code fail_back_drill(struct takeover *takeover)
 	r = relocate_fail_back(relocation, keep_constraints);
 	if (r == -EINPROGRESS)
 		return EXIT_PROBLEM;
+	if (r == -ENXIO)
+		return report_unfinished(
+			takeover, "when it expires, the cluster fails back without this check");
 	if (r < 0)
 		return report_unfinished(takeover, relocate_explain(r));
 	report_services_down(relocation);
@@ -354,14 +370,16 @@ static enum exit_code take_over(struct takeover *takeover)
 	return complete_earlier(takeover, fails_back);
 }
 
-/* Constraints that have expired have no effect. Only the command that finishes their work waits. */
+/* Constraints that have expired have no effect, so there is nothing to wait for. */
 static enum exit_code sweep_expired(struct takeover *takeover)
 {
 	struct relocation *relocation = &takeover->relocation;
-	int r = finishes_earlier(takeover) ? relocate_await_idle(relocation, 0) : 0;
 
-	if (r < 0)
-		return report_unfinished(takeover, relocate_explain(r));
+	/* A service that is about to start cannot be told from one that fails to. */
+	if (finishes_earlier(takeover) && !scheduler_is_idle(takeover->record.services.document) &&
+		next_service_down(relocation, NULL))
+		return report_unfinished(
+			takeover, "the cluster is busy, and a service has not started");
 	relocation->migrations.until = takeover->earlier.expires;
 	migrations_update(&relocation->migrations, takeover->record.services.document,
 		relocation->timeout_ms, NULL);

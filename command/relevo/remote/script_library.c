@@ -68,8 +68,8 @@ static const char *define(const char *name, struct words *defined)
 		if (!body)
 			continue;
 		words_add(defined, name);
-		return arena_printf("%s%s() %s\n%s%s\n%s\n", script_definitions(body, defined), name,
-			forms[i].open, forms[i].prologue, body, forms[i].close);
+		return arena_printf("%s%s() %s\n%s%s\n%s\n", script_definitions(body, defined),
+			name, forms[i].open, forms[i].prologue, body, forms[i].close);
 	}
 	return "";
 }

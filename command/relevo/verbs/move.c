@@ -553,6 +553,8 @@ static enum exit_code make_plan(struct move *move)
 		code = check_outcome(move, &after);
 	if (code == EXIT_OK)
 		code = migration_targets_check(&move->predicted, cib, false);
+	if (code == EXIT_OK)
+		code = migration_targets_check(&after, final_cib, false);
 	if (code == EXIT_OK) {
 		describe_moves(move, &move->predicted, to);
 		describe_moves(move, &after, to);

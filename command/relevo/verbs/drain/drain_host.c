@@ -636,32 +636,12 @@ static enum exit_code drain_nodes(
 	return unfit.count ? report_unfit(relocation, &unfit, action) : EXIT_OK;
 }
 
-/* Adds the service's way back to `node`. */
-static void add_migration(struct service_moves *migrations, const xmlDoc *cib,
-	const struct service_move *service, const char *node)
-{
-	const xmlNode *primitive = cib_find_primitive(xmlDocGetRootElement(cib), service->id);
-
-	if (service->change == MOVE_NONE && *service->home && primitive &&
-		strcmp(service->home, node) != 0)
-		migrations->each[migrations->count++] = (struct service_move){
-			.id = service->id,
-			.change = cib_is_true(cib_meta(primitive, "allow-migrate")) ? MOVE_LIVE
-										    : MOVE_RESTART,
-			.home = service->home,
-			.to = node,
-		};
-}
-
 /* Sets each service's `home` to its node before the drain. Returns false if nothing was drained. */
-static bool find_original_nodes(struct relocation *relocation, struct service_moves *ret_migrations)
+static bool find_original_nodes(struct relocation *relocation)
 {
 	struct service_moves *services = &relocation->record->services;
 	bool found = false;
 
-	*ret_migrations = (struct service_moves){
-		.each = arena_alloc((size_t)(services->count + 1) * sizeof(*services->each))
-	};
 	for (const xmlNode *constraint = drain_next_constraint(relocation->cib, NULL); constraint;
 		constraint = drain_next_constraint(relocation->cib, constraint)) {
 		bool promoted = *xml_get(constraint, "role");
@@ -677,8 +657,6 @@ static bool find_original_nodes(struct relocation *relocation, struct service_mo
 				continue;
 			if (status_stays_stopped(service->element, service->id))
 				continue;
-			add_migration(ret_migrations, relocation->cib, service,
-				xml_get(constraint, "node"));
 			service->home = arena_printf("%s", xml_get(constraint, "node"));
 			service->change = MOVE_RESTART;
 		}
@@ -705,9 +683,8 @@ static bool has_any_left(const struct relocation *relocation)
 static enum exit_code end_drain(struct relocation *relocation, enum drain_action action)
 {
 	const char *name = relocation->record->name;
-	struct service_moves migrations;
 	bool waits = action != DRAIN_END || has_any_left(relocation);
-	bool drained = find_original_nodes(relocation, &migrations);
+	bool drained = find_original_nodes(relocation);
 	char why[REASON_MAX];
 	int r;
 
@@ -720,14 +697,12 @@ static enum exit_code end_drain(struct relocation *relocation, enum drain_action
 		cli_error(0, NULL, "the VMs without failover wait for the failback: %s", why);
 	if (!waits) /* the host that they were to go to may be down */
 		relocate_remove_limit(relocation);
-	r = waits ? relocate_await_health(relocation) : remove_constraints(relocation);
-	if (r == 0 && waits && drained) {
-		/* Only now can a host that was rebooting be asked. */
-		if (migration_targets_check(&migrations, relocation->cib, false) != EXIT_OK)
-			return action == DRAIN_END && !next_ban(relocation, NULL) ? EXIT_REFUSED
-										  : EXIT_PROBLEM;
-		r = relocate_fail_back(relocation, remove_constraints);
-	}
+	r = !waits    ? remove_constraints(relocation)
+	    : drained ? relocate_fail_back(relocation, remove_constraints)
+		      : relocate_await_health(relocation);
+	if (r == -ENXIO)
+		return action == DRAIN_END && !next_ban(relocation, NULL) ? EXIT_REFUSED
+									  : EXIT_PROBLEM;
 	if (r == -EINPROGRESS)
 		return EXIT_PROBLEM;
 	if (r < 0) {

@@ -447,7 +447,7 @@ static enum exit_code resume_or_perform(
 		cli_print_line(resumption.output, "The interrupted drill has %s.", outcome);
 	else if (code == EXIT_OK && kind)
 		code = perform_drill(kind, marker);
-	else if (code == EXIT_OK)
+	else if (code == EXIT_OK && !resumption.failed)
 		cli_print_line(resumption.output, "No drill is unfinished.");
 	return resumption_exit_code(&resumption, code);
 }
