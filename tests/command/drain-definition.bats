@@ -193,7 +193,6 @@ for one in json.load(sys.stdin)["findings"]:
 @test "the end of an interrupted drill moves no VM back to a host that has lost the definition" {
 	local drill
 	stand_in stonith_admin ''
-	set_parameter resource-stickiness 200 --meta
 	echo '<domain/>' | tee b/web.xml >/etc/relevo/web.xml
 	relevo drill move web --folder="$PWD/drills" --yes --timeout=60s 3>&- &
 	drill=$!
@@ -204,4 +203,6 @@ for one in json.load(sys.stdin)["findings"]:
 	rm /etc/relevo/web.xml
 	run -1 relevo drill --end --yes --timeout=60s --limit=10s
 	[[ $output == *"'web'"*"'a', which lacks its definition"* ]] || fail "$output"
+	settle
+	[ "$(crm_resource --quiet --locate --resource web)" = b ]
 }

@@ -751,40 +751,59 @@ static void edit_for_failback(const struct relocation *relocation, xmlDoc *cib)
 	timed_constraints_add(&homes, &relocation->record->services, cib);
 }
 
-/*
- * Asks the scheduler which services will return live. The failback begins even without an answer.
- * With `checks_targets`, returns false if a host lacks what a VM needs.
+/* Asks the scheduler what the failback would do. Returns the CIB that it was asked about, or NULL.
  */
-static bool prepare_failback(struct relocation *relocation, bool checks_targets)
+static xmlDoc *predict_failback(
+	const struct relocation *relocation, struct service_moves *ret, char why[REASON_MAX])
 {
-	bool may_begin = true;
 	struct deadline deadline = deadline_in(relocation->timeout_ms);
-	struct service_moves predicted;
 	xmlDoc *cib = NULL, *reply = NULL;
+
+	if (cluster_read(CLUSTER_CIB, &deadline, &cib, why) < 0)
+		return NULL;
+	edit_for_failback(relocation, cib);
+	if (scheduler_ask(cib, NULL, &deadline, &reply, why) < 0) {
+		xmlFreeDoc(cib);
+		return NULL;
+	}
+	service_moves_begin(reply, ret);
+	service_moves_predict(ret, reply);
+	return cib;
+}
+
+bool relocate_may_fail_back(struct relocation *relocation)
+{
+	struct service_moves predicted = { 0 };
 	char why[REASON_MAX];
+	xmlDoc *cib;
+	bool may;
+
+	relocate_set_failback_times(relocation);
+	cib = predict_failback(relocation, &predicted, why);
+	may = !cib || migration_targets_check(&predicted, cib, false) == EXIT_OK;
+	service_moves_free(&predicted);
+	xmlFreeDoc(cib);
+	return may;
+}
+
+/* Finds out which services will return live. The failback begins even without an answer. */
+static void prepare_failback(struct relocation *relocation)
+{
+	struct service_moves predicted = { 0 };
+	char why[REASON_MAX];
+	xmlDoc *cib = predict_failback(relocation, &predicted, why);
 
 	relocation->migrations = (struct migrations){ 0 };
 	relocation->marker.migrations = "";
-	if (cluster_read(CLUSTER_CIB, &deadline, &cib, why) == 0)
-		edit_for_failback(relocation, cib);
-	if (cib && scheduler_ask(cib, NULL, &deadline, &reply, why) == 0) {
-		service_moves_begin(reply, &predicted);
-		service_moves_predict(&predicted, reply);
-		may_begin = !checks_targets ||
-			    migration_targets_check(&predicted, cib, false) == EXIT_OK;
-		if (may_begin)
-			relocate_plan_migrations(relocation, &predicted, cib, relocation->output);
-		service_moves_free(&predicted);
-	} else {
+	if (cib)
+		relocate_plan_migrations(relocation, &predicted, cib, relocation->output);
+	else
 		relocate_record_problem(relocation,
 			"the migrations of the failback are neither limited nor checked: %s", why);
-	}
+	service_moves_free(&predicted);
 	xmlFreeDoc(cib);
-	if (!may_begin)
-		return false;
 	extend_for_migrations(relocation);
 	relocate_prepare_migrations(relocation);
-	return true;
 }
 
 static int are_migrations_over(struct relocation *relocation, const xmlDoc *reply)
@@ -826,7 +845,7 @@ static int run_failback(struct relocation *relocation)
 		return r;
 	add_displaced(&relocation->record->services);
 	relocate_set_failback_times(relocation);
-	prepare_failback(relocation, false); /* the drill has checked both ways */
+	prepare_failback(relocation);
 	r = renew_constraints(relocation, earlier_signals);
 	return r < 0 ? r : poll_until(relocation, is_failback_complete, earlier_signals);
 }
@@ -935,9 +954,10 @@ int relocate_fail_back(struct relocation *relocation, int (*release)(struct relo
 	if (r < 0)
 		return r;
 	accept_current_places(&relocation->record->services);
-	relocate_set_failback_times(relocation);
-	if (!prepare_failback(relocation, true))
+	if (!relocate_may_fail_back(relocation))
 		return -ENXIO;
+	relocate_set_failback_times(relocation);
+	prepare_failback(relocation);
 	r = renew_constraints(relocation, 0);
 	if (r == 0)
 		r = release(relocation);

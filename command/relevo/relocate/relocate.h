@@ -110,11 +110,14 @@ int relocate_await_health(struct relocation *relocation);
 /* Restores the default signal handlers. Returns false if a signal has arrived meanwhile. */
 bool relocate_release_signals(void);
 
+/* Reports it, and returns false, if the failback would lead a VM to a host that cannot run it. */
+bool relocate_may_fail_back(struct relocation *relocation);
+
 /*
  * Fails back the services that are not on their `home`. Waits for healthy nodes and DRBD resources,
  * writes the failback constraints, and calls `release` to remove the constraints that keep the
  * services away. Returns 0; -EINPROGRESS if the cluster finishes by itself; or another -errno, such
- * as -EINTR, if nothing was changed. -ENXIO is a refusal by migration_targets_check().
+ * as -EINTR, if nothing was changed. -ENXIO is a refusal by relocate_may_fail_back().
  */
 int relocate_fail_back(
 	struct relocation *relocation, int (*release)(struct relocation *relocation));

@@ -185,13 +185,23 @@ static int keep_constraints(struct relocation *relocation)
 	return 0;
 }
 
+static enum exit_code refuse_failback(const struct takeover *takeover)
+{
+	return report_unfinished(
+		takeover, "the cluster fails back without this check after the drill's --limit");
+}
+
 static enum exit_code fail_back_drill(struct takeover *takeover)
 {
 	struct relocation *relocation = &takeover->relocation;
-	struct deadline deadline = deadline_in(relocation->timeout_ms);
+	struct deadline deadline;
 	char why[REASON_MAX];
 	int r;
 
+	/* A VM that its stickiness does not hold returns as soon as the bans are lifted. */
+	if (!relocate_may_fail_back(relocation))
+		return refuse_failback(takeover);
+	deadline = deadline_in(relocation->timeout_ms);
 	if (timed_constraints_lift(&deadline, why) < 0)
 		return report_unfinished(takeover, why);
 	relocation->marker = *takeover->resumption->command;
@@ -201,8 +211,7 @@ static enum exit_code fail_back_drill(struct takeover *takeover)
 	if (r == -EINPROGRESS)
 		return EXIT_PROBLEM;
 	if (r == -ENXIO)
-		return report_unfinished(
-			takeover, "when it expires, the cluster fails back without this check");
+		return refuse_failback(takeover);
 	if (r < 0)
 		return report_unfinished(takeover, relocate_explain(r));
 	report_services_down(relocation);
