@@ -165,8 +165,6 @@ $(fakes): $(B)/fakes/%: tests/fakes/%.c $(B)/flags
 nowhere := '-fdebug-prefix-map=$(subst ','\'',$(CURDIR))=.'
 
 ifneq ($(findstring fuzzer-no-link,$(CFLAGS)),)
-# Only the fuzzer reads the coverage, and it runs no unit test.
-$(B)/obj/tests/unit/%.o: private override CFLAGS += -fno-sanitize=fuzzer-no-link
 # A model checker: unoptimized and instrumented, it would take a minute. The code that it tests keeps all sanitizers.
 $(B)/obj/tests/unit/extra_vote.o: private override CFLAGS += -O2 -fno-sanitize=all
 $(B)/obj/fence/daemons/relevo-quorumd/extra_vote.o: private override CFLAGS += -O2
