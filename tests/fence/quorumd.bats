@@ -190,13 +190,13 @@ survives_second_cut() { # EARLIER LOSSES
 @test "the link fails again while Corosync synchronises the new membership: the last host keeps quorum" {
 	wait_behind_cut
 	before=$(losses a)
-	lab run b corosync-cmapctl -s quorum.device.sync_timeout u32 6000
+	lab run b corosync-cmapctl -s quorum.device.sync_timeout u32 3000
 	lab run b corosync-cmapctl -s quorum.device.timeout u32 40000
 	lab run b kill_and_wait -TERM -x corosync-qdevic
 	until_true 30 eval 'lab run b corosync-quorumtool -s | grep -q " A,.*(local)"'
 	lab run b kill_and_wait -STOP -x corosync-qdevic
 	lab lose a,b 0
-	PAUSE=0.05 until_true 30 grep -q 'waiting for quorum device .* 6000 ms' "$STATE/log/b/corosync/log"
+	PAUSE=0.05 until_true 30 grep -q 'waiting for quorum device .* 3000 ms' "$STATE/log/b/corosync/log"
 	lab lose a,b 100
 	lab run b kill_and_wait -CONT -x corosync-qdevic
 	survives_second_cut "$before"
