@@ -23,7 +23,7 @@ parallel = $(if $(findstring jobserver,$(MAKEFLAGS)),,-j$(shell expr $$(nproc) +
 
 # V=1 shows whole commands.
 quiet := $(if $(V),,@)
-say   := @$(if $(V),:,echo ' ')
+say   := @$(if $(V),: ,echo ' ')
 
 WARN := -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wformat=2 -Wwrite-strings
 PKGS := libmnl libvirt libxml-2.0 hwloc libquorum libvotequorum libcmap libcpg libqb libfreeipmi jansson nettle
@@ -43,7 +43,8 @@ override CFLAGS  += -DRELEVO_VERSION='"$(VERSION)"' -DRELEVO_LIBEXEC='"$(libexec
 pkg_cflags := $(shell pkg-config --cflags $(PKGS) 2>/dev/null)
 pkg_libs   := $(shell pkg-config --libs $(PKGS) 2>/dev/null)
 override CFLAGS  += $(pkg_cflags)
-override LDFLAGS += -Wl,--as-needed
+# The linker need not load the libraries' own libraries, which is half of its time with libvirt.
+override LDFLAGS += -Wl,--as-needed -Wl,--allow-shlib-undefined
 override LDLIBS  += $(pkg_libs)
 
 agents  := $(patsubst agents/%.c,$(B)/agents/%,$(wildcard agents/*.c))
