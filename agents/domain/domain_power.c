@@ -32,6 +32,7 @@
 #include "guest/guest_status.h"
 #include "guest/qemu.h"
 #include "guest/xen.h"
+#include "ocf/agent.h"
 
 /* A guest that ignores a request to shut down is asked again after this many ms. */
 #define SHUTDOWN_INTERVAL 5000
@@ -200,6 +201,25 @@ int domain_await_end(struct domain *domain, const struct deadline *deadline)
 	return process_wait(&domain->process, deadline);
 }
 
+static int await_kill(struct domain *domain, const struct deadline *deadline)
+{
+	int left = deadline_left(deadline), r;
+	struct deadline wait = deadline_in(left > KILL_TIMEOUT_MIN ? left : KILL_TIMEOUT_MIN);
+	static char reason[REASON_MAX];
+
+	snprintf(reason, sizeof(reason),
+		"process %d does not exit after SIGKILL: it is blocked in the kernel, usually on a disk",
+		(int)domain->process.pid);
+	agent_set_timeout_reason(reason);
+	r = process_signal(&domain->process, SIGKILL);
+	if (r == 0)
+		r = process_wait(&domain->process, &wait);
+	if (r == -ETIMEDOUT)
+		return domain_fail(domain, r, "%s", reason);
+	agent_set_timeout_reason(NULL);
+	return r;
+}
+
 /* SIGTERM ends qemu at once, SIGKILL surely; a third of the time is SIGTERM's. */
 static int kill_qemu(struct domain *domain, const struct deadline *deadline)
 {
@@ -207,21 +227,11 @@ static int kill_qemu(struct domain *domain, const struct deadline *deadline)
 
 	if (r == 0)
 		r = process_wait(&domain->process, deadline_within_part(deadline, 3));
-	if (r == -ETIMEDOUT) {
-		int left = deadline_left(deadline);
-		struct deadline wait =
-			deadline_in(left > KILL_TIMEOUT_MIN ? left : KILL_TIMEOUT_MIN);
-
-		r = process_signal(&domain->process, SIGKILL);
-		if (r == 0)
-			r = process_wait(&domain->process, &wait);
-	}
-	if (r < 0)
-		domain_fail(domain, r, "process %d does not exit%s%s", (int)domain->process.pid,
-			r == -ETIMEDOUT
-				? " after SIGKILL: it is blocked in the kernel, usually on a disk"
-				: ": ",
-			r == -ETIMEDOUT ? "" : strerror(-r));
+	if (r == -ETIMEDOUT)
+		r = await_kill(domain, deadline);
+	if (r < 0 && r != -ETIMEDOUT)
+		domain_fail(domain, r, "process %d does not exit: %s", (int)domain->process.pid,
+			strerror(-r));
 	return r;
 }
 

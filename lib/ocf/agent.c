@@ -202,14 +202,25 @@ static void write_at_end(int fd, const char *text)
 		_exit(OCF_ERR_GENERIC);
 }
 
+static const char *volatile timeout_reason;
+
+void agent_set_timeout_reason(const char *reason)
+{
+	timeout_reason = reason;
+}
+
 /* The last resort: a step that overran its slice in spite of all ends here, not in a time-out. */
 static void give_up(int signal)
 {
 	(void)signal;
 	if (prints_status)
 		write_at_end(STDOUT_FILENO, MAY_RUN "\n");
-	write_at_end(STDERR_FILENO, "ocf-exit-reason:the action was aborted at its deadline (the "
-				    "trace shows the step: OCF_TRACE_RA=1)\n");
+	write_at_end(STDERR_FILENO, "ocf-exit-reason:");
+	write_at_end(STDERR_FILENO,
+		timeout_reason
+			? timeout_reason
+			: "the action was aborted at its deadline (the trace shows the step: OCF_TRACE_RA=1)");
+	write_at_end(STDERR_FILENO, "\n");
 	_exit(OCF_ERR_GENERIC);
 }
 

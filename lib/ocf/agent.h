@@ -14,6 +14,13 @@
  */
 int agent_main(const struct ra_agent *agent, int argc, char **argv);
 
+/*
+ * Sets the exit reason for the case that the action's timer aborts it, or restores the general one
+ * with NULL. A step that waits until the deadline needs this, because a stalled host may not let it
+ * report in time. The text is not copied.
+ */
+void agent_set_timeout_reason(const char *reason);
+
 /* Removes the state of an instance that has stopped; if that fails, it is a line in the log. */
 void agent_forget(const struct call *call);
 

@@ -509,10 +509,12 @@ is_at_start() { # libvirtd has written the guest's file, and is kept there
 	echo $qemu >$FILES/guest.pid
 	until_true 20 sh -c "readlink /proc/$qemu/fd/* | grep -q hung/disk"
 	run -0 "$DOMAIN" monitor
-	# This stop waits for as long as it may. It then has a twentieth of the timeout to report why, before its
-	# own timer aborts it with another reason. That margin is largest, 750 ms, from 15 s on.
-	with_timeout 15 "$DOMAIN" stop
+	OCF_RESKEY_force_stop=true with_timeout 8 "$DOMAIN" stop
 	[ "$status" = 1 ] || fail "$status: $stderr"
+	reason_has "process $qemu does not exit after SIGKILL"
+	# On a stalled host, the agent's timer ends the last wait. The reason is the same.
+	OCF_RESKEY_force_stop=true META_timeout=8000 run --separate-stderr -1 \
+		strace -o /dev/null -e trace=pidfd_send_signal -e inject=pidfd_send_signal:signal=ALRM:when=2 "$DOMAIN" stop
 	reason_has "process $qemu does not exit after SIGKILL"
 	grep -q '^State:.Z' /proc/$qemu/status
 	run -0 "$DOMAIN" monitor
