@@ -156,6 +156,8 @@ for one in json.load(sys.stdin)["findings"]:
 	echo '<domain/>' >/etc/relevo/web.xml
 	refused "'web'*'b'*/etc/relevo/web.xml*copy it from 'a'" drill site a "${drill[@]}"
 	refused "'web'*'b'*/etc/relevo/web.xml" drain a
+	set_parameter resource-stickiness 150 --meta
+	refused "'web'*'b'*/etc/relevo/web.xml" move web b
 	mv /etc/relevo/web.xml b
 	refused "'web'*'a'*/etc/relevo/web.xml*another host" drill move web "${drill[@]}"
 	rm b/web.xml

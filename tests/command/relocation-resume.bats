@@ -360,7 +360,18 @@ survives_each_kill() { # LEAST-CHANGES MOVES WORD...
 	has_no_trace
 }
 
-@test "so does the repetition of an interrupted relevo drain --end" {
+@test "a service that waits for a stopped member of its group is not reported as down" {
+	cibadmin --create --scope resources --xml-text "<group id='pair'>$(printf "<primitive id='%s' class='ocf' provider='pacemaker' type='Dummy'/>" first second)</group>"
+	cibadmin --create --scope constraints --xml-text "<rsc_location id='pair-home' rsc='pair' node='a' score='INFINITY'/>"
+	settle
+	kill_after 2 drill site a --folder="$PWD/drills"
+	crm_resource --resource first --meta --set-parameter target-role --parameter-value Stopped
+	take_vms_down
+	reports_web_down drill --end
+	[[ $output != *"'first' runs"* && $output != *"'second' runs"* ]] || fail "$output"
+}
+
+@test "the repetition of an interrupted relevo drain --end fails for a VM that cannot start" {
 	relevo drain a "${OPTIONS[@]}"
 	kill_after 2 drain a --end
 	take_vms_down

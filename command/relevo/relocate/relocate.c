@@ -143,6 +143,12 @@ void relocate_record_problem(struct relocation *relocation, const char *format, 
 	cli_error(0, NULL, "%s", line);
 }
 
+void relocate_record_down(struct relocation *relocation, const struct service_move *service)
+{
+	relocate_record_problem(
+		relocation, "'%s' runs nowhere (relevo status shows why)", service->id);
+}
+
 void relocate_plan_migrations(struct relocation *relocation, const struct service_moves *predicted,
 	const xmlDoc *cib, FILE *output)
 {
@@ -751,14 +757,17 @@ static void edit_for_failback(const struct relocation *relocation, xmlDoc *cib)
 	timed_constraints_add(&homes, &relocation->record->services, cib);
 }
 
-/* Asks the scheduler what the failback would do. Returns the CIB that it was asked about, or NULL.
+/*
+ * Sets the times of a failback that begins now, and asks the scheduler what it would do. Returns
+ * the CIB that the scheduler was asked about, or NULL.
  */
 static xmlDoc *predict_failback(
-	const struct relocation *relocation, struct service_moves *ret, char why[REASON_MAX])
+	struct relocation *relocation, struct service_moves *ret, char why[REASON_MAX])
 {
 	struct deadline deadline = deadline_in(relocation->timeout_ms);
 	xmlDoc *cib = NULL, *reply = NULL;
 
+	relocate_set_failback_times(relocation);
 	if (cluster_read(CLUSTER_CIB, &deadline, &cib, why) < 0)
 		return NULL;
 	edit_for_failback(relocation, cib);
@@ -775,35 +784,40 @@ bool relocate_may_fail_back(struct relocation *relocation)
 {
 	struct service_moves predicted = { 0 };
 	char why[REASON_MAX];
-	xmlDoc *cib;
-	bool may;
+	xmlDoc *cib = predict_failback(relocation, &predicted, why);
+	bool may = !cib || migration_targets_check(&predicted, cib, false) == EXIT_OK;
 
-	relocate_set_failback_times(relocation);
-	cib = predict_failback(relocation, &predicted, why);
-	may = !cib || migration_targets_check(&predicted, cib, false) == EXIT_OK;
 	service_moves_free(&predicted);
 	xmlFreeDoc(cib);
 	return may;
 }
 
-/* Finds out which services will return live. The failback begins even without an answer. */
-static void prepare_failback(struct relocation *relocation)
+/*
+ * Finds out which services will return live. The failback begins even without an answer. With
+ * `checks_targets`, changes nothing and returns false if a host cannot run its VM.
+ */
+static bool prepare_failback(struct relocation *relocation, bool checks_targets)
 {
 	struct service_moves predicted = { 0 };
 	char why[REASON_MAX];
 	xmlDoc *cib = predict_failback(relocation, &predicted, why);
+	bool may = !cib || !checks_targets ||
+		   migration_targets_check(&predicted, cib, false) == EXIT_OK;
 
 	relocation->migrations = (struct migrations){ 0 };
 	relocation->marker.migrations = "";
-	if (cib)
-		relocate_plan_migrations(relocation, &predicted, cib, relocation->output);
-	else
+	if (!cib)
 		relocate_record_problem(relocation,
 			"the migrations of the failback are neither limited nor checked: %s", why);
+	else if (may)
+		relocate_plan_migrations(relocation, &predicted, cib, relocation->output);
 	service_moves_free(&predicted);
 	xmlFreeDoc(cib);
+	if (!may)
+		return false;
 	extend_for_migrations(relocation);
 	relocate_prepare_migrations(relocation);
+	return true;
 }
 
 static int are_migrations_over(struct relocation *relocation, const xmlDoc *reply)
@@ -844,8 +858,7 @@ static int run_failback(struct relocation *relocation)
 	if (r < 0)
 		return r;
 	add_displaced(&relocation->record->services);
-	relocate_set_failback_times(relocation);
-	prepare_failback(relocation);
+	prepare_failback(relocation, false);
 	r = renew_constraints(relocation, earlier_signals);
 	return r < 0 ? r : poll_until(relocation, is_failback_complete, earlier_signals);
 }
@@ -878,10 +891,8 @@ static void leave_to_cluster(struct relocation *relocation, int r)
 	char from[32] = "now";
 
 	for (int i = 0; i < services->count && r == -ETIMEDOUT; i++)
-		if (move_leaves(&services->each[i]) && !*move_current_place(&services->each[i]))
-			relocate_record_problem(relocation,
-				"'%s' runs nowhere (relevo status shows why)",
-				services->each[i].id);
+		if (move_leaves(&services->each[i]) && move_is_down(&services->each[i]))
+			relocate_record_down(relocation, &services->each[i]);
 	if (relocation->failback_time > time(NULL))
 		strftime(from, sizeof(from), "%H:%M:%S", localtime(&relocation->failback_time));
 	relocate_record_problem(relocation,
@@ -954,10 +965,8 @@ int relocate_fail_back(struct relocation *relocation, int (*release)(struct relo
 	if (r < 0)
 		return r;
 	accept_current_places(&relocation->record->services);
-	if (!relocate_may_fail_back(relocation))
+	if (!prepare_failback(relocation, true))
 		return -ENXIO;
-	relocate_set_failback_times(relocation);
-	prepare_failback(relocation);
 	r = renew_constraints(relocation, 0);
 	if (r == 0)
 		r = release(relocation);

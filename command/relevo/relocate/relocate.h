@@ -98,6 +98,9 @@ bool relocate_away(struct relocation *relocation);
 void relocate_record_problem(struct relocation *relocation, const char *format, ...)
 	__attribute__((format(printf, 2, 3)));
 
+/* Records the problem that a service runs nowhere. */
+void relocate_record_down(struct relocation *relocation, const struct service_move *service);
+
 /*
  * Waits until the cluster has lost and fenced the record's node. Returns 0, or records the problem
  * and returns -errno.
@@ -117,7 +120,7 @@ bool relocate_may_fail_back(struct relocation *relocation);
  * Fails back the services that are not on their `home`. Waits for healthy nodes and DRBD resources,
  * writes the failback constraints, and calls `release` to remove the constraints that keep the
  * services away. Returns 0; -EINPROGRESS if the cluster finishes by itself; or another -errno, such
- * as -EINTR, if nothing was changed. -ENXIO is a refusal by relocate_may_fail_back().
+ * as -EINTR, if nothing was changed. -ENXIO means that a host cannot run its VM.
  */
 int relocate_fail_back(
 	struct relocation *relocation, int (*release)(struct relocation *relocation));

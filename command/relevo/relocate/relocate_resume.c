@@ -17,7 +17,6 @@
 #include "cluster/cluster_tools.h"
 #include "cluster/drain_state.h"
 #include "cluster/history.h"
-#include "cluster/resource_status.h"
 #include "cluster/scheduler.h"
 #include "fencing/sbd_config.h"
 #include "relocate/migrations.h"
@@ -133,50 +132,24 @@ static const struct service_move *find_service_away(const struct service_moves *
 	return NULL;
 }
 
-/* True if the administrator has stopped the service, or an earlier member of its group. */
-static bool is_kept_stopped(
-	const struct service_moves *services, const struct service_move *service)
-{
-	for (const struct service_move *member = services->each; member <= service; member++) {
-		const xmlNode *instance = xml_child(member->element, "resource");
-
-		if (strcmp(member->top, service->top) == 0 &&
-			status_stays_stopped(
-				member->element, instance ? xml_get(instance, "id") : member->id))
-			return true;
-	}
-	return false;
-}
-
-static bool has_home(const xmlDoc *cib, const struct service_move *service)
+/* True if the service was to fail back, and is down although nobody has stopped it. */
+static bool has_failed_to_return(const xmlDoc *cib, const struct service_move *service)
 {
 	struct timed_home home = { .with_expired = true };
 
-	while (timed_constraints_next_home(cib, &home))
+	while (move_is_down(service) && timed_constraints_next_home(cib, &home))
 		if (is_home_of(&home, service))
 			return true;
 	return false;
 }
 
-/* The next service that was to fail back, and that is down although nobody has stopped it. */
-static const struct service_move *next_service_down(
-	const struct relocation *relocation, const struct service_move *last)
+static void report_services_down(struct relocation *relocation)
 {
 	const struct service_moves *services = &relocation->record->services;
 
-	for (const struct service_move *service = last ? last + 1 : services->each;
-		service < services->each + services->count; service++)
-		if (!*move_current_place(service) && has_home(relocation->cib, service) &&
-			!is_kept_stopped(services, service))
-			return service;
-	return NULL;
-}
-
-static void report_services_down(struct relocation *relocation)
-{
-	for (const struct service_move *down = NULL; (down = next_service_down(relocation, down));)
-		relocate_record_problem(
-			relocation, "'%s' runs nowhere (relevo status shows why)", down->id);
+	for (int i = 0; i < services->count; i++)
+		if (has_failed_to_return(relocation->cib, &services->each[i]))
+			relocate_record_down(relocation, &services->each[i]);
 }
 
 static int keep_constraints(struct relocation *relocation)
@@ -383,12 +356,14 @@ static enum exit_code take_over(struct takeover *takeover)
 static enum exit_code sweep_expired(struct takeover *takeover)
 {
 	struct relocation *relocation = &takeover->relocation;
+	const struct service_moves *services = &takeover->record.services;
 
 	/* A service that is about to start cannot be told from one that fails to. */
-	if (finishes_earlier(takeover) && !scheduler_is_idle(takeover->record.services.document) &&
-		next_service_down(relocation, NULL))
-		return report_unfinished(
-			takeover, "the cluster is busy, and a service has not started");
+	for (int i = 0; i < services->count && finishes_earlier(takeover); i++)
+		if (has_failed_to_return(relocation->cib, &services->each[i]) &&
+			!scheduler_is_idle(services->document))
+			return report_unfinished(
+				takeover, "the cluster is busy, and a service has not started");
 	relocation->migrations.until = takeover->earlier.expires;
 	migrations_update(&relocation->migrations, takeover->record.services.document,
 		relocation->timeout_ms, NULL);

@@ -74,6 +74,23 @@ static int add_services(struct service_moves *to, const xmlNode *parent, const x
 	return count;
 }
 
+static void find_kept_stopped(struct service_moves *services, const xmlDoc *reply)
+{
+	const xmlNode *resources = xml_child(scheduler_status(reply), "resources");
+
+	for (int i = 0; i < services->count; i++) {
+		struct service_move *service = &services->each[i];
+		const xmlNode *element = status_find_resource(resources, service->id);
+		const xmlNode *instance = xml_child(element, "resource");
+
+		service->is_kept_stopped =
+			status_stays_stopped(
+				element, instance ? xml_get(instance, "id") : service->id) ||
+			(i > 0 && service[-1].is_kept_stopped &&
+				strcmp(service[-1].top, service->top) == 0);
+	}
+}
+
 void service_moves_begin(xmlDoc *reply, struct service_moves *ret)
 {
 	int capacity;
@@ -84,6 +101,7 @@ void service_moves_begin(xmlDoc *reply, struct service_moves *ret)
 	if (!ret->each)
 		abort();
 	add_services(ret, xml_child(scheduler_status(reply), "resources"), NULL);
+	find_kept_stopped(ret, reply);
 }
 
 void service_moves_free(struct service_moves *services)
@@ -168,6 +186,12 @@ void service_moves_update(struct service_moves *services, const xmlDoc *reply, l
 		if (!service->stay_count || strcmp(place, move_current_place(service)) != 0)
 			add_stay(service, place, when);
 	}
+	find_kept_stopped(services, reply);
+}
+
+bool move_is_down(const struct service_move *service)
+{
+	return !*move_current_place(service) && !service->is_kept_stopped;
 }
 
 const char *move_current_place(const struct service_move *service)

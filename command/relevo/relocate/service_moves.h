@@ -28,8 +28,10 @@ struct service_move {
 	enum move_kind kind;
 	const char *home; /* where it ran before the relocation */
 	enum move_change change;
-	const char *to; /* "" if it does not start elsewhere */
-	bool left;      /* it was seen elsewhere, or stopped, since the relocation began */
+	const char *to;       /* "" if it does not start elsewhere */
+	bool left;            /* it was seen elsewhere, or stopped, since the relocation began */
+	bool is_kept_stopped; /* the administrator has stopped it, or an earlier member of its group
+			       */
 	struct service_stay *stays;
 	int stay_count;
 };
@@ -55,6 +57,9 @@ void service_moves_update(struct service_moves *services, const xmlDoc *reply, l
 
 /* Where the service was last seen. */
 const char *move_current_place(const struct service_move *service);
+
+/* True if the service was last seen running nowhere, although nobody has stopped it. */
+bool move_is_down(const struct service_move *service);
 
 /* True if the service is to move or stop, and has not done so yet. */
 bool move_is_pending(const struct service_move *service);

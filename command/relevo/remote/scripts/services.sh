@@ -261,7 +261,7 @@ relevo_show_presence() (
 	for file; do
 		if [ -s "$file" ]; then
 			case $(findmnt --noheadings --first-only --output TARGET --target "$file") in
-			/ | /etc | /usr | /var) printf 'local %s\n' "$file" ;;
+			'' | / | /etc | /usr | /var) printf 'local %s\n' "$file" ;;
 			*) printf 'mounted %s\n' "$file" ;;
 			esac
 		elif [ "$(id -u)" = 0 ]; then
