@@ -198,6 +198,8 @@ survives_second_cut() { # EARLIER LOSSES
 	lab lose a,b 0
 	PAUSE=0.05 until_true 30 grep -q 'waiting for quorum device .* 3000 ms' "$STATE/log/b/corosync/log"
 	lab lose a,b 100
+	[[ $(grep 'waiting for quorum device\|Completed service' "$STATE/log/b/corosync/log" | tail -n 1) == *waiting* ]] ||
+		fail "the synchronisation had ended before the link was cut"
 	lab run b kill_and_wait -CONT -x corosync-qdevic
 	survives_second_cut "$before"
 }
