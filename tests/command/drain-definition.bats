@@ -181,6 +181,9 @@ for one in json.load(sys.stdin)["findings"]:
 	refused "'web'*'b'*/etc/relevo/web.cfg" drain a
 	ln -sf /run/web.cfg /etc/relevo/web.cfg
 	is_offered
+	# The other host has mounted that file system already, and still lacks the file.
+	ln -s /run/other.cfg b/web.cfg
+	refused "'web'*'b'*/etc/relevo/web.cfg" drain a
 }
 
 @test "a drain does not stop a VM without failover whose own host lacks the definition" {
@@ -207,4 +210,28 @@ for one in json.load(sys.stdin)["findings"]:
 	[[ $output == *"'web'"*"'a', which lacks its definition"* ]] || fail "$output"
 	settle
 	[ "$(crm_resource --quiet --locate --resource web)" = b ]
+}
+
+@test "a drill postpones its failback if the former host loses the definition, and ends after the repair" {
+	local drill code=0
+	stand_in stonith_admin ''
+	echo '<domain/>' | tee b/web.xml >/etc/relevo/web.xml
+	relevo drill move web --folder="$PWD/drills" --yes --timeout=60s >said 2>&1 3>&- &
+	drill=$!
+	until_true 30 grep -q relevo-drill-home cib.xml
+	rm /etc/relevo/web.xml
+	settle
+	wait $drill || code=$?
+	[[ $code = 1 && $(<said) == *"'a', which lacks its definition"*postponed* ]] || fail "$code: $(<said)"
+	# The VM prefers a, and has no stickiness.
+	crm_simulate --live-check --run --set-datetime "$(date -d '+6 days' +%F)" >forecast
+	run -1 grep 'Migrate\|Move' forecast
+	cp b/web.xml /etc/relevo
+	relevo drill --end --yes --timeout=60s 3>&- &
+	drill=$!
+	until_true 30 eval 'crm_simulate --live-check --run | grep -q Migrate'
+	settle
+	wait $drill
+	[ "$(crm_resource --quiet --locate --resource web)" = a ]
+	run -1 grep 'rsc_location.*relevo-drill' cib.xml
 }

@@ -378,6 +378,17 @@ survives_each_kill() { # LEAST-CHANGES MOVES WORD...
 	reports_web_down drain a --end
 }
 
+@test "a failback does not wait for a VM that the administrator stops meanwhile" {
+	relevo drain a "${OPTIONS[@]}"
+	touch paused
+	relevo drain a --end "${OPTIONS[@]}" --limit=20s >said 2>&1 3>&- &
+	command=$!
+	until_true 30 grep -q relevo-drill-home cib.xml
+	crm_resource --resource db --meta --set-parameter target-role --parameter-value Stopped
+	continue_cluster
+	wait $command || fail "$(<said)"
+}
+
 @test "a failback that times out names the VM that runs nowhere" {
 	relevo drain a "${OPTIONS[@]}"
 	take_vms_down

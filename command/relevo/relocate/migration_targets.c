@@ -90,48 +90,51 @@ static const struct host_call *find_call(const struct survey *survey, const char
 	return call;
 }
 
-enum presence { PRESENCE_UNKNOWN, PRESENCE_MISSING, PRESENCE_LOCAL, PRESENCE_MOUNTED };
-
-static enum presence find_presence(const struct survey *survey, const char *host, const char *path)
+/* The mount point below which the host has or lacks the file, or NULL if `state` is not the case.
+ */
+static const char *find_mount(
+	const struct survey *survey, const char *host, const char *state, const char *path)
 {
-	static const char *const states[] = {
-		[PRESENCE_MISSING] = "missing",
-		[PRESENCE_LOCAL] = "local",
-		[PRESENCE_MOUNTED] = "mounted",
-	};
+	const char *start = arena_printf("%s %s\t", state, path);
+	const char *line = strstr(find_call(survey, host)->text, start);
 
-	for (enum presence state = PRESENCE_MISSING; state <= PRESENCE_MOUNTED; state++)
-		if (strstr(find_call(survey, host)->text,
-			    arena_printf("%s %s\n", states[state], path)))
-			return state;
-	return PRESENCE_UNKNOWN;
+	if (!line)
+		return NULL;
+	line += strlen(start);
+	return arena_printf("%.*s", (int)strcspn(line, "\n"), line);
+}
+
+static bool is_system_disk(const char *mount)
+{
+	return words_contain(words_split("/ /etc /usr /var"), mount);
 }
 
 /*
- * A host may lack a definition only if a resource may mount it there, and the VM's present host
- * does have it on a file system other than its system disk. Adds the hosts that leave this open to
+ * A host may lack a definition only if the VM's present host has it on a file system that the other
+ * host has not mounted, and a resource may mount it. Adds the hosts that leave this open to
  * `silent`.
  */
 static enum exit_code check_arrival(
 	const struct survey *survey, const struct arrival *arrival, struct words *silent)
 {
-	const char *home = arrival->vm->home;
-	enum presence at_target = find_presence(survey, arrival->host, arrival->path);
-	enum presence at_home = find_presence(survey, home, arrival->path);
-	bool can_copy = at_home == PRESENCE_LOCAL || at_home == PRESENCE_MOUNTED;
+	const char *home = arrival->vm->home, *path = arrival->path;
+	const char *empty_mount = find_mount(survey, arrival->host, "missing", path);
+	const char *source_mount = find_mount(survey, home, "present", path);
 
-	if (at_target == PRESENCE_UNKNOWN)
+	if (!empty_mount && !find_mount(survey, arrival->host, "present", path))
 		add_once(silent, arrival->host);
-	if (at_target != PRESENCE_MISSING ||
-		(arrival->may_be_mounted && at_home == PRESENCE_MOUNTED))
+	if (!empty_mount ||
+		(arrival->may_be_mounted && source_mount && !is_system_disk(source_mount) &&
+			strcmp(source_mount, empty_mount) != 0))
 		return EXIT_OK;
-	if (arrival->may_be_mounted && at_home == PRESENCE_UNKNOWN) {
+	if (arrival->may_be_mounted && !source_mount &&
+		!find_mount(survey, home, "missing", path)) {
 		add_once(silent, home);
 		return EXIT_OK;
 	}
 	return cli_error(0,
-		can_copy ? arena_printf("copy it from '%s'", home)
-			 : "copy it from another host, or restore it",
+		source_mount ? arena_printf("copy it from '%s'", home)
+			     : "copy it from another host, or restore it",
 		"nothing was moved: '%s' would have to run on '%s', which lacks its definition '%s'",
 		arrival->vm->id, arrival->host, arrival->path);
 }

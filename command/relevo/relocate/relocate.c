@@ -496,7 +496,7 @@ static int is_placed(struct relocation *relocation, const xmlDoc *reply)
 	if (!scheduler_is_idle(reply))
 		return 0;
 	for (int i = 0; i < services->count; i++)
-		if (!move_is_home(&services->each[i]) &&
+		if (!move_is_home(&services->each[i]) && !services->each[i].is_kept_stopped &&
 			!may_run_anywhere(relocation, &services->each[i]))
 			return 0;
 	return 1;
@@ -780,29 +780,16 @@ static xmlDoc *predict_failback(
 	return cib;
 }
 
-bool relocate_may_fail_back(struct relocation *relocation)
+/*
+ * Finds out which services will return live. The failback begins even without an answer.
+ * Reports it, changes nothing and returns false if a VM would return to a host that cannot run it.
+ */
+static bool prepare_failback(struct relocation *relocation)
 {
 	struct service_moves predicted = { 0 };
 	char why[REASON_MAX];
 	xmlDoc *cib = predict_failback(relocation, &predicted, why);
 	bool may = !cib || migration_targets_check(&predicted, cib, false) == EXIT_OK;
-
-	service_moves_free(&predicted);
-	xmlFreeDoc(cib);
-	return may;
-}
-
-/*
- * Finds out which services will return live. The failback begins even without an answer. With
- * `checks_targets`, changes nothing and returns false if a host cannot run its VM.
- */
-static bool prepare_failback(struct relocation *relocation, bool checks_targets)
-{
-	struct service_moves predicted = { 0 };
-	char why[REASON_MAX];
-	xmlDoc *cib = predict_failback(relocation, &predicted, why);
-	bool may = !cib || !checks_targets ||
-		   migration_targets_check(&predicted, cib, false) == EXIT_OK;
 
 	relocation->migrations = (struct migrations){ 0 };
 	relocation->marker.migrations = "";
@@ -841,6 +828,23 @@ static int await_migrations(struct relocation *relocation, int allowed_signals)
 	return r == -EINTR ? r : 0;
 }
 
+int relocate_hold(struct relocation *relocation, long extra_s)
+{
+	relocate_set_times(relocation);
+	relocation->constraints.away_until = time(NULL) - CLOCK_SKEW_S;
+	relocation->constraints.failback_from += extra_s;
+	relocation->constraints.failback_until += extra_s;
+	relocation->constraints.holds = true;
+	return renew_constraints(relocation, signal_count);
+}
+
+void relocate_postpone_failback(struct relocation *relocation)
+{
+	if (relocate_hold(relocation, HEALTH_WAIT_MS / 1000) == 0)
+		relocate_record_problem(relocation,
+			"the failback is postponed for a week (repair the host, and run relevo drill --end)");
+}
+
 /* Allows the nodes to run services again, waits until they are healthy, and fails back. */
 static int run_failback(struct relocation *relocation)
 {
@@ -850,15 +854,14 @@ static int run_failback(struct relocation *relocation)
 		return r;
 	relocation->idle_since = 0;
 	relocation->boot_reported = false;
-	relocate_set_times(relocation);
-	relocation->constraints.away_until = time(NULL) - CLOCK_SKEW_S;
-	r = renew_constraints(relocation, earlier_signals);
+	r = relocate_hold(relocation, 0);
 	if (r == 0)
 		r = poll_until(relocation, is_ready_for_failback, earlier_signals);
 	if (r < 0)
 		return r;
 	add_displaced(&relocation->record->services);
-	prepare_failback(relocation, false);
+	if (!prepare_failback(relocation))
+		return -ENXIO;
 	r = renew_constraints(relocation, earlier_signals);
 	return r < 0 ? r : poll_until(relocation, is_failback_complete, earlier_signals);
 }
@@ -965,7 +968,7 @@ int relocate_fail_back(struct relocation *relocation, int (*release)(struct relo
 	if (r < 0)
 		return r;
 	accept_current_places(&relocation->record->services);
-	if (!prepare_failback(relocation, true))
+	if (!prepare_failback(relocation))
 		return -ENXIO;
 	r = renew_constraints(relocation, 0);
 	if (r == 0)
@@ -1121,6 +1124,8 @@ bool relocate_round_trip(struct relocation *relocation)
 		relocation->fault->verify(relocation);
 	if (r == 0 || r == -ENOTCONN)
 		finish_relocation(relocation);
+	else if (r == -ENXIO)
+		relocate_postpone_failback(relocation);
 	else
 		leave_to_cluster(relocation, r);
 	return true;

@@ -113,8 +113,15 @@ int relocate_await_health(struct relocation *relocation);
 /* Restores the default signal handlers. Returns false if a signal has arrived meanwhile. */
 bool relocate_release_signals(void);
 
-/* Reports it, and returns false, if the failback would lead a VM to a host that cannot run it. */
-bool relocate_may_fail_back(struct relocation *relocation);
+/*
+ * Ends this relocation's bans and standbys, and keeps the services where they are, so that none
+ * returns before its host has been checked. If this process dies, the cluster fails back after
+ * `limit_ms` and `extra_s`. Returns 0 or -errno.
+ */
+int relocate_hold(struct relocation *relocation, long extra_s);
+
+/* After the failback of a drill was refused: keeps the services where they are for a week. */
+void relocate_postpone_failback(struct relocation *relocation);
 
 /*
  * Fails back the services that are not on their `home`. Waits for healthy nodes and DRBD resources,

@@ -158,12 +158,6 @@ static int keep_constraints(struct relocation *relocation)
 	return 0;
 }
 
-static enum exit_code refuse_failback(const struct takeover *takeover)
-{
-	return report_unfinished(
-		takeover, "the cluster fails back without this check after the drill's --limit");
-}
-
 static enum exit_code fail_back_drill(struct takeover *takeover)
 {
 	struct relocation *relocation = &takeover->relocation;
@@ -171,20 +165,19 @@ static enum exit_code fail_back_drill(struct takeover *takeover)
 	char why[REASON_MAX];
 	int r;
 
-	/* A VM that its stickiness does not hold returns as soon as the bans are lifted. */
-	if (!relocate_may_fail_back(relocation))
-		return refuse_failback(takeover);
-	deadline = deadline_in(relocation->timeout_ms);
-	if (timed_constraints_lift(&deadline, why) < 0)
-		return report_unfinished(takeover, why);
 	relocation->marker = *takeover->resumption->command;
 	relocation->marker.name = takeover->earlier.marker.name;
 	relocation->marker.detail = takeover->earlier.marker.detail;
-	r = relocate_fail_back(relocation, keep_constraints);
-	if (r == -EINPROGRESS)
+	if (relocate_hold(relocation, 0) < 0)
 		return EXIT_PROBLEM;
+	deadline = deadline_in(relocation->timeout_ms);
+	if (timed_constraints_lift(&deadline, why) < 0)
+		return report_unfinished(takeover, why);
+	r = relocate_fail_back(relocation, keep_constraints);
 	if (r == -ENXIO)
-		return refuse_failback(takeover);
+		relocate_postpone_failback(relocation);
+	if (r == -ENXIO || r == -EINPROGRESS)
+		return EXIT_PROBLEM;
 	if (r < 0)
 		return report_unfinished(takeover, relocate_explain(r));
 	report_services_down(relocation);

@@ -81,7 +81,9 @@ static void find_kept_stopped(struct service_moves *services, const xmlDoc *repl
 	for (int i = 0; i < services->count; i++) {
 		struct service_move *service = &services->each[i];
 		const xmlNode *element = status_find_resource(resources, service->id);
-		const xmlNode *instance = xml_child(element, "resource");
+		const xmlNode *instance = xml_child(
+			xml_child(element, "group") ? xml_child(element, "group") : element,
+			"resource");
 
 		service->is_kept_stopped =
 			status_stays_stopped(

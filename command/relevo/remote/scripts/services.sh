@@ -255,17 +255,19 @@ relevo_pass_messages() (
 	exit "$status"
 )
 
-# FILE...: prints "local FILE" for each that is on the host's system disk, "mounted FILE" for each on
-# another file system, and "missing FILE" for the others. Only root can tell that a file is missing.
+# FILE...: prints "present FILE" or "missing FILE" for each, then a tab, and the mount point of the
+# file system on which the file is or would be. Only root can tell that a file is missing.
 relevo_show_presence() (
 	for file; do
+		path=$(readlink -m -- "$file")
+		while [ -n "$path" ] && [ ! -e "$path" ]; do
+			path=${path%/*}
+		done
+		mount=$(findmnt --noheadings --first-only --output TARGET --target "${path:-/}")
 		if [ -s "$file" ]; then
-			case $(findmnt --noheadings --first-only --output TARGET --target "$file") in
-			'' | / | /etc | /usr | /var) printf 'local %s\n' "$file" ;;
-			*) printf 'mounted %s\n' "$file" ;;
-			esac
+			printf 'present %s\t%s\n' "$file" "${mount:-/}"
 		elif [ "$(id -u)" = 0 ]; then
-			printf 'missing %s\n' "$file"
+			printf 'missing %s\t%s\n' "$file" "${mount:-/}"
 		fi
 	done
 )
