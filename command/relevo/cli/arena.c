@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* arena: a list of blocks that is never freed. */
+/* arena: a stack of blocks. */
 #include "cli/arena.h"
 
+#include <libxml/tree.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -9,17 +10,19 @@
 
 #include "base/cleanup.h"
 
-struct block {
-	struct block *next;
+struct arena_block {
+	struct arena_block *next;
+	void *memory;
+	xmlDoc *document;
 	long double data[]; /* for its alignment */
 };
 
 /* Keeps all blocks reachable, so that a leak checker reports only real leaks. */
-static struct block *blocks;
+static struct arena_block *blocks;
 
 void *arena_alloc(size_t size)
 {
-	struct block *block = calloc(1, sizeof(*block) + size);
+	struct arena_block *block = calloc(1, sizeof(*block) + size);
 
 	if (!block)
 		abort();
@@ -47,4 +50,33 @@ const char *arena_printf(const char *format, ...)
 	text = arena_vprintf(format, args);
 	va_end(args);
 	return text;
+}
+
+void *arena_own(void *memory)
+{
+	arena_alloc(0);
+	return blocks->memory = memory;
+}
+
+xmlDoc *arena_own_xml(xmlDoc *document)
+{
+	arena_alloc(0);
+	return blocks->document = document;
+}
+
+const struct arena_block *arena_mark(void)
+{
+	return blocks;
+}
+
+void arena_release(const struct arena_block *mark)
+{
+	while (blocks != mark) {
+		struct arena_block *block = blocks;
+
+		blocks = block->next;
+		free(block->memory);
+		xmlFreeDoc(block->document);
+		free(block);
+	}
 }

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Memory that lives until the command exits, for the strings and lists of a plan. Allocation cannot
- * fail: the command aborts if it runs out of memory. The arena is not thread-safe, and must not be
- * used in endless loops.
+ * Memory that lives until the command exits, or until a loop releases what one round has allocated.
+ * Allocation cannot fail: the command aborts if it runs out of memory. The arena is not
+ * thread-safe.
  */
 #ifndef RELEVO_ARENA_H
 #define RELEVO_ARENA_H
 
+#include <libxml/tree.h>
 #include <stdarg.h>
 #include <stdio.h>
 
@@ -14,5 +15,13 @@ void *arena_alloc(size_t size); /* zeroed */
 
 const char *arena_printf(const char *format, ...) __attribute__((format(printf, 1, 2)));
 const char *arena_vprintf(const char *format, va_list args) __attribute__((format(printf, 1, 0)));
+
+/* Make the arena the owner of memory from malloc(), or of a document. Both accept NULL. */
+void *arena_own(void *memory);
+xmlDoc *arena_own_xml(xmlDoc *document);
+
+/* Frees everything that the arena has received since the mark was taken. */
+const struct arena_block *arena_mark(void);
+void arena_release(const struct arena_block *mark);
 
 #endif

@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* vm_definition: reads domain XML as libvirt.org/formatdomain.html describes it. */
+#include "guest/vm_definition.h"
+
+#include <libxml/tree.h>
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "base/xml.h"
+#include "cli/arena.h"
+#include "guest/xl_config.h"
+#include "guest/xl_definition.h"
+#include "guest/xml_edit.h"
+#include "libvirt/virt_files.h"
+#include "libvirt/virt_xml.h"
+
+static const char *read_path(const xmlNode *source)
+{
+	static const char *const attributes[] = { "file", "dev", "dir", "path" };
+
+	for (size_t i = 0; i < ARRAY_SIZE(attributes); i++)
+		if (*xml_get(source, attributes[i]))
+			return xml_get(source, attributes[i]);
+	return xml_child(source, "path") ? xml_text(xml_child(source, "path")) : "";
+}
+
+static void read_disk(const xmlNode *disk, struct vm_reference *ret)
+{
+	ret->role = ret->element == disk ? VM_DISK : VM_LAYER;
+	ret->target = xml_get(xml_child(disk, "target"), "dev");
+	ret->format = xml_get(
+		xml_child(ret->element, ret->element == disk ? "driver" : "format"), "type");
+	ret->serial = xml_text(xml_child(disk, "serial"));
+	ret->wwn = xml_text(xml_child(disk, "wwn"));
+	ret->is_block = *xml_get(ret->source, "dev") && !*xml_get(ret->source, "file");
+	ret->is_removable = xml_is(disk, "device", "cdrom") || xml_is(disk, "device", "floppy");
+	ret->is_read_only = ret->is_removable || xml_child(disk, "readonly");
+	ret->is_shareable = xml_child(disk, "shareable");
+	ret->is_encrypted = xml_child(disk, "encryption") || xml_child(ret->source, "encryption");
+	ret->is_optional = xml_is(xml_child(disk, "source"), "startupPolicy", "optional");
+}
+
+struct vm_reference vm_reference_of(const xmlNode *element)
+{
+	xmlNode *source = xml_child(element, "source");
+	const xmlNode *device = element;
+	struct vm_reference reference = {
+		.role = VM_DEVICE,
+		.element = (xmlNode *)element,
+		.source = source,
+		.path = read_path(source),
+		.pool = xml_get(source, "pool"),
+		.volume = xml_get(source, "volume"),
+		.target = "",
+		.format = "",
+		.serial = "",
+		.wwn = "",
+		.bridge = xml_get(source, "bridge"),
+		.network = xml_get(source, "network"),
+		.link = "",
+	};
+
+	while (xml_named(device, "backingStore") || xml_named(device, "dataStore") ||
+		xml_named(device, "source"))
+		device = device->parent;
+	if (xml_named(device, "disk")) {
+		read_disk(device, &reference);
+	} else if (xml_named(device, "interface")) {
+		reference.role = VM_INTERFACE;
+		reference.link = xml_get(source, "dev");
+		reference.path = xml_get(source, "path");
+	} else if (xml_named(device, "filesystem")) {
+		reference.role = VM_DIRECTORY;
+		reference.is_read_only = xml_child(device, "readonly");
+	}
+	return reference;
+}
+
+xmlNode *vm_first_device(const xmlNode *domain, const char *name)
+{
+	return xml_child(xml_child(domain, "devices"), name);
+}
+
+xmlNode *vm_next_source(const xmlNode *source)
+{
+	return xml_next(source, "source");
+}
+
+struct vm_reference vm_find_disk(const xmlNode *domain, const char *target, const char *path)
+{
+	vm_each_disk (disk, domain)
+		if ((!target || (*target && strcmp(disk.target, target) == 0)) &&
+			(!path || (*path && strcmp(disk.path, path) == 0)))
+			return disk;
+	return vm_reference_of(NULL);
+}
+
+/* Appends a reference at `end`, and returns the new end of the list. */
+static struct vm_reference **append(struct vm_reference **end, struct vm_reference reference)
+{
+	*end = arena_alloc(sizeof(**end));
+	**end = reference;
+	return &(*end)->next;
+}
+
+static struct vm_reference **append_file(
+	struct vm_reference **end, enum vm_role role, const xmlNode *element, const char *path)
+{
+	struct vm_reference file = vm_reference_of(element);
+
+	file.role = role;
+	file.path = arena_printf("%s", path);
+	return *path == '/' ? append(end, file) : end;
+}
+
+/* Appends a disk, and the layers that the definition names below it. */
+static struct vm_reference **append_layers(struct vm_reference **end, const xmlNode *layer)
+{
+	for (; layer; layer = xml_child(layer, "backingStore")) {
+		struct vm_reference reference = vm_reference_of(layer);
+
+		if (reference.role != VM_LAYER || reference.source)
+			end = append(end, reference);
+		if (xml_child(reference.source, "dataStore"))
+			end = append(
+				end, vm_reference_of(xml_child(reference.source, "dataStore")));
+	}
+	return end;
+}
+
+struct vm_reference *vm_references(const xmlNode *domain)
+{
+	struct vm_reference *first = NULL, **end = &first;
+
+	xml_each (item, xml_child(domain, "os"), NULL) {
+		enum vm_role role = xml_named(item, "nvram") ? VM_FIRMWARE : VM_BOOT_FILE;
+		const char *path = vm_reference_of(item).path;
+
+		end = append_file(end, role, item, *path ? path : xml_text(item));
+		end = append_file(end, VM_BOOT_FILE, item, xml_get(item, "template"));
+	}
+	xml_each (device, xml_child(domain, "devices"), NULL)
+		end = append_layers(end, device);
+	return first;
+}
+
+/* libvirt chooses the paths of the firmware state that a definition does not name. */
+static void add_firmware(struct vm_definition *definition)
+{
+	struct domain_firmware *firmware = &definition->firmware;
+	struct vm_reference **end = &definition->references;
+	char path[PATH_MAX];
+	const char *name;
+
+	while (*end)
+		end = &(*end)->next;
+	if (firmware->has_variables && !*firmware->variables && !firmware->variables_are_no_file) {
+		snprintf(firmware->variables, sizeof(firmware->variables),
+			DOMAIN_NVRAM_FOLDER "/%s_VARS.fd", definition->name);
+		end = append_file(end, VM_FIRMWARE, NULL, firmware->variables);
+	}
+	for (int i = 0; domain_firmware_tpm_file(firmware, i, &name, path); i++)
+		end = append_file(end, VM_FIRMWARE, NULL, path);
+}
+
+static struct vm_definition *read_xml(const char *text, size_t size)
+{
+	struct vm_definition *definition = arena_alloc(sizeof(*definition));
+	xmlNode *root = xmlDocGetRootElement(arena_own_xml(xml_read(text, size)));
+	struct domain_xml identity;
+	const char *why;
+
+	if (xml_named(root, "domstatus") && xml_child(root, "domain")) {
+		text = xml_dump(xml_child(root, "domain"), false);
+		return read_xml(text, strlen(text));
+	}
+	if (!xml_named(root, "domain"))
+		return NULL;
+	definition->domain = root;
+	definition->name = xml_text(xml_child(root, "name"));
+	definition->uuid = "";
+	definition->references = vm_references(root);
+	/* A definition that libvirt would refuse still shows whose disks they are. */
+	if (domain_xml_parse(text, size, &identity, &why) == 0) {
+		definition->name = arena_printf("%s", identity.name);
+		definition->uuid = arena_printf("%s", identity.uuid);
+	}
+	if (domain_firmware_parse(text, size, &definition->firmware) == 0)
+		add_firmware(definition);
+	return definition;
+}
+
+const struct vm_definition *vm_definition_read(
+	const char *text, size_t size, const char *default_name)
+{
+	struct vm_definition *definition;
+	struct xl_definition xl;
+	bool is_readable, is_guessed;
+
+	if (!xl_config_is(text, size))
+		return read_xml(text, size);
+	is_readable = !xl_definition_read(text, size, default_name, &xl);
+	is_guessed = !is_readable || xl.has_unknown_disk;
+	if (is_guessed)
+		xl.xml = xl_definition_guess(text, size, is_readable ? xl.name : default_name);
+	definition = read_xml(xl.xml, strlen(xl.xml));
+	if (definition) {
+		definition->is_xl = true;
+		definition->is_guessed = is_guessed;
+	}
+	return definition;
+}
