@@ -17,6 +17,7 @@
 #include "remote/reply.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
+#include "remote/volume.h"
 #include "storage/vm_needs.h"
 
 #define WARN_MS 10000
@@ -213,6 +214,31 @@ void storage_access_ask(const char *self, struct storage_access questions[], int
 			read_answer(&survey, i);
 	for (int i = 0; i < survey.hosts.count; i++)
 		free(survey.calls[i].text);
+}
+
+const char *storage_access_check_writer(const xmlNode *vm, const char *self, const char *path)
+{
+	const xmlNode *list = host_list_find(vm);
+	const struct words holders = host_list_holders(vm);
+	struct commands check = { 0 };
+	struct volume_id volume;
+	char why[REASON_MAX];
+
+	if (list && !words_contain(&holders, self))
+		return arena_printf("'%s' is not a host of '%s' (run the command on one of: %s)",
+			self, xml_get(vm, "id"), words_join(&holders, ", "));
+	if (!storage_access_applies(vm) || allow_list_local_host(vm))
+		return NULL;
+	if (volume_parse(path, &volume) &&
+		(allow_list_is_pool(list) ||
+			strcmp(volume.group, cib_parameter(vm, "volume_group")) == 0))
+		check = shell_command("relevo_reach_group %s", volume.group);
+	else if (strncmp(path, "/dev/", 5) != 0 && allow_list_is_pool(list) &&
+		 needs_files_in_advance(vm))
+		check = shell_command("relevo_reach_directory %s", path);
+	if (!check.text || arena_own(host_run(self, self, check, 30000, why)))
+		return NULL;
+	return arena_printf("%s", why);
 }
 
 void storage_access_require_group(struct plan *plan, const char *hosts, const char *group)

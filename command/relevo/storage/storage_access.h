@@ -34,6 +34,13 @@ bool storage_access_applies(const xmlNode *primitive);
 void storage_access_ask(const char *self, struct storage_access questions[], int count,
 	const struct deadline *deadline);
 
+/*
+ * Returns NULL, or why this host may not write the disk at `path` of a VM in the cluster: the host
+ * is not in the VM's allow list, or lacks the shared mount or a LUN. The disk need not exist. The
+ * reason is in the arena, and ends with its remedy.
+ */
+const char *storage_access_check_writer(const xmlNode *vm, const char *self, const char *path);
+
 /* Makes a plan refuse unless these hosts, "a b", see all disks of a volume group in full. */
 void storage_access_require_group(struct plan *plan, const char *hosts, const char *group);
 

@@ -65,6 +65,20 @@ relevo_reach_file() (
 	fi
 )
 
+# PATH: prints the file to which the path leads, or else the nearest directory above it that exists.
+relevo_find_existing() (
+	path=$(readlink -m -- "$1")
+	while [ -n "$path" ] && [ ! -e "$path" ]; do
+		path=${path%/*}
+	done
+	printf '%s\n' "${path:-/}"
+)
+
+# PATH: a disk that may have been deleted is, or would be created, on a shared file system.
+relevo_reach_directory() (
+	relevo_reach_file shared "$(relevo_find_existing "$1")"
+)
+
 # PATH: prints the mount point, type and options of its file system, which may cover an automount point.
 relevo_find_mount() (
 	findmnt --noheadings --raw --output TARGET,FSTYPE,OPTIONS --target "$1" 2>/dev/null | tail -n 1
