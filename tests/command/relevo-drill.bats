@@ -187,7 +187,7 @@ refuses() { # WHAT IT SAYS, WORDS OF THE CALL
 	lab wait-idle
 	lab run a crm_resource --fail --resource job --node a
 	until_true 30 failed
-	refuses "job_asyncmon_0 on 'a' returned" move web --yes
+	refuses "job: asyncmon failed on a" move web --yes
 	lab run a crm_resource --cleanup --resource job
 	until_true 30 all_home # the cluster restarts what has failed
 	no_trace

@@ -20,7 +20,7 @@ ROOMS = ("helpers", "fencing", "libvirt", "drbd", "guest", "ocf", "cib", "ring",
 PROGRAMS = ("agents", "fence", "fence/handlers", "fence/daemons", "command")
 COMMAND = "command/relevo"
 # From the top to the bottom. command/relevo.c is above all of them.
-LAYERS = ("verbs", "report", "relocate", "balancing", "storage", "guest", "remote", "cluster", "cli")
+LAYERS = ("verbs", "report", "relocate", "health", "balancing", "storage", "guest", "remote", "cluster", "cli")
 SUBCOMMAND_TABLE = f"{COMMAND}/verbs/subcommands.h"  # every subcommand may include it
 MOST_SOURCES = 25  # .c files in one directory
 Includes = dict[str, list[str]]  # a file's path: the paths of those that it includes

@@ -62,7 +62,7 @@ complaints_are() { # LINE...
 		"$C/guest/image.c includes $C/verbs/subcommands.h, which is above the layer guest" \
 		"$C/verbs/drain.c includes $C/verbs/move.h, which belongs to the subcommand move" \
 		"$C/verbs/drain.c includes $C/verbs/add/add_disk.h, which belongs to the subcommand add" \
-		"$C/misc/tools.c is in none of the layers verbs, report, relocate, balancing, storage, guest, remote, cluster, cli"
+		"$C/misc/tools.c is in none of the layers verbs, report, relocate, health, balancing, storage, guest, remote, cluster, cli"
 }
 
 # bats test_tags=night

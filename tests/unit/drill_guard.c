@@ -1,83 +1,83 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* health_check: what crm_mon and the CIB say of a cluster that could not bear a failure. */
-#include "command/relevo/relocate/health_checks.c"
+/* preflight: the problems that refuse a drill or a drain, or delay a failback or a move. */
+#include "command/relevo/health/preflight_live.c"
+
+#include <stdarg.h>
 
 #include "base/cleanup.h"
 #include "base/xml.h"
 #include "command/relevo/cluster/votes.h"
-#include "command/relevo/relocate/health_checks.h"
+#include "command/relevo/health/preflight.h"
 #include "tap.h"
 
-#define NODE(more) "<node name='a' online='true' " more "/>"
-#define WEB(more)  "<resource id='web' managed='true' " more "/>"
-#define FAILURE(code, status)                                                                      \
-	"<failures><failure op_key='r1_monitor_10000' node='a' exitcode='" code                    \
-	"' exitstatus='" status "' exitreason='half of it'/></failures>"
-/* Its last monitor before a demotion, of which pacemaker keeps only the copy. */
-#define DEMOTED                                                                                    \
-	"<node_state uname='a'><lrm><lrm_resources><lrm_resource id='r1'>"                         \
-	"<lrm_rsc_op id='r1_last_failure_0' operation='monitor' interval='10000' rc-code='190' "   \
-	"last-rc-change='10'/><lrm_rsc_op id='r1_last_0' operation='demote' rc-code='0' "          \
-	"last-rc-change='20'/></lrm_resource></lrm_resources></lrm></node_state>"
-#define MONITOR(code)                                                                              \
-	"<node_state uname='a'><lrm><lrm_resources><lrm_resource id='r1'><lrm_rsc_op "             \
-	"id='r1_monitor_10000' rc-code='" code                                                     \
-	"' exit-reason=\"it's so now\"/></lrm_resource></lrm_resources></lrm></node_state>"
-#define FAILED                                                                                            \
-	"<node_state uname='a'><lrm><lrm_resources><lrm_resource id='r1'><lrm_rsc_op "                    \
-	"id='r1_last_failure_0' operation_key='r1_monitor_10000' rc-code='1' exit-reason=\"it's gone\"/>" \
-	"</lrm_resource></lrm_resources></lrm></node_state>"
+#define OPTION(name, value) "<nvpair name='" name "' value='" value "'/>"
+#define WEB(state)                                                                                 \
+	"<resource id='web' role='Started' active='true' " state "><node name='a'/></resource>"
+#define HISTORY(records)                                                                           \
+	"<lrm><lrm_resources><lrm_resource id='r1'>" records "</lrm_resource></lrm_resources></lrm>"
+#define DEGRADED                                                                                   \
+	"<lrm_rsc_op id='r1_last_failure_0' operation='monitor' interval='10000' rc-code='190' last-rc-change='10'/>"
+#define DEMOTE "<lrm_rsc_op id='r1_last_0' operation='demote' rc-code='0' last-rc-change='20'/>"
+#define MONITOR(code)                                                                                               \
+	"<lrm_rsc_op id='r1_monitor_10000' operation='monitor' interval='10000' last-rc-change='30' rc-code='" code \
+	"' exit-reason=\"it's so now\"/>"
+#define FAILED(interval, code)                                                                     \
+	"<lrm_rsc_op id='r1_last_failure_0' operation='monitor' interval='" interval               \
+	"' rc-code='" code "' exit-reason=\"it's gone\"/>"
 #define EVENT(status) "<fence_event target='a' status='" status "'/>"
 #define ATTRIBUTE(name, value)                                                                     \
-	"<node_state uname='a'><transient_attributes><instance_attributes id='other'/>"            \
-	"<instance_attributes><nvpair name='" name "' value='" value                               \
-	"'/></instance_attributes></transient_attributes></node_state>"
+	"<transient_attributes><instance_attributes id='other'/><instance_attributes>" OPTION(     \
+		name, value) "</instance_attributes></transient_attributes>"
 
-static const struct {
-	const char *dc, *options, *nodes, *resources, *rest, *status;
-	const char *problem; /* or "" */
-	int count, back;     /* how many there are, and how many for the way back */
+/*
+ * Whatever concerns a node concerns a. `verdicts` has the first letter of the verdict for a drill
+ * of a, a drill of b, a drain of a, a drain of b, a failback to a, a move of web to a and one to b.
+ * A warning is '!', and the wait for a resync 'y'.
+ */
+static const struct row {
+	const char *verdicts, *reason;
+	const char *quorum, *options, *node, *web, *state, *fencings, *verify, *level;
 } rows[] = {
-	{ "true", "", NODE(""), WEB(""), "", "", "", 0, 0 },
-	{ "false", "", NODE(""), WEB(""), "", "", "the cluster has no quorum", 1, 0 },
-	{ "true", "stonith-enabled='false'", NODE(""), WEB(""), "", "",
-		"fencing is off (relevo doctor shows the command that turns it on)", 1, 0 },
-	{ "true", "maintenance-mode='true'", NODE(""), WEB(""), "", "",
-		"the cluster is in maintenance (maintenance-mode=false)", 1, 0 },
-	{ "true", "", "<node name='b' online='false'/>", WEB(""), "", "",
-		"node 'b' is missing: it is offline", 1, 1 },
-	{ "true", "", NODE("standby='true'"), WEB(""), "", "", "node 'a' is on standby", 1, 1 },
-	{ "true", "", NODE(""), WEB("failed='true'"), "", "", "resource 'web' has failed", 1, 0 },
-	{ "true", "", NODE(""), "<group id='g'>" WEB("blocked='true'") "</group>", "", "",
-		"resource 'web' is blocked", 1, 0 },
-	{ "true", "", NODE(""), WEB(""), FAILURE("1", "error"), "",
-		"r1_monitor_10000 on 'a' returned 'error': half of it (crm_resource --cleanup --resource NAME clears it)",
-		1, 0 },
-	{ "true", "", NODE(""), WEB(""), FAILURE("190", "degraded"), "",
-		"'r1' is degraded on 'a': half of it", 1, 1 },
-	{ "true", "", NODE(""), WEB(""), FAILURE("190", "degraded"), MONITOR("0"), "", 0, 0 },
-	{ "true", "", NODE(""), WEB(""), FAILURE("190", "degraded"), DEMOTED, "", 0, 0 },
-	{ "true", "", NODE(""), WEB(""), FAILURE("190", "degraded"), MONITOR("190"),
-		"'r1' is degraded on 'a': it's so now", 1, 1 },
-	{ "true", "", NODE(""), WEB(""), FAILURE("1", "error"), FAILED,
-		"r1_monitor_10000 on 'a' returned 'error': it's gone (crm_resource --cleanup --resource NAME clears it)",
-		1, 0 },
-	{ "true", "", NODE(""), WEB(""),
-		"<fence_history>" EVENT("success") EVENT("failed") "</fence_history>", "", "", 0,
-		0 },
-	{ "true", "", NODE(""), WEB(""),
-		"<fence_history>" EVENT("failed") EVENT("success") "</fence_history>", "",
-		"the last fencing of 'a' failed (fix it, then stonith_admin --history 'a' --cleanup)",
-		1, 0 },
-	{ "true", "", NODE(""), WEB(""), "", ATTRIBUTE("mirror-r1-resync", "40 %"),
-		"DRBD resource 'r1' is not up to date: 'a' synchronises it (40 %)", 1, 1 },
-	{ "true", "", NODE(""), WEB(""), "", ATTRIBUTE("mirror-r1-only-copy", "yes"),
-		"r1's only UpToDate replica is on 'a'", 1, 1 },
-	{ "true", "", NODE(""), WEB(""), "", ATTRIBUTE("master-r1", "1000"),
-		"DRBD resource 'r1' is not up to date on 'a'", 1, 1 },
-	{ "true", "", NODE(""), WEB(""), "", ATTRIBUTE("master-r1", "10000"), "", 0, 0 },
-	{ "true", "", NODE(""), WEB(""), "", ATTRIBUTE("master-other", "5"), "", 0, 0 },
-	{ "true", "", NODE(""), WEB(""), "", ATTRIBUTE("master-db", "5"), "", 0, 0 },
+	{ "ppppppp", .reason = "" },
+	{ "sssspss", "this partition has no quorum", .quorum = "0" },
+	{ "ssssppp", "fencing is off", .options = OPTION("stonith-enabled", "false") },
+	{ "ssssppp", "the cluster is in maintenance",
+		.options = OPTION("maintenance-mode", "true") },
+	{ "ssssppp", "all resources are to stop", .options = OPTION("stop-all-resources", "true") },
+	{ "sspswwp", "node 'a' is not in the cluster", .node = "online='false'" },
+	{ "sspswwp", "node 'a' is joining", .node = "online='true' pending='true'" },
+	{ "sspswpp", "node 'a' is on standby", .node = "online='true' standby='true'" },
+	{ "sspswpp", "node 'a' is in maintenance", .node = "online='true' maintenance='true'" },
+	{ "sspsppp", "resource 'web' has failed", .web = WEB("failed='true'") },
+	{ "sspsppp", "resource 'web' is blocked",
+		.web = "<group id='g'>" WEB("blocked='true'") "</group>" },
+	{ "sspsppp", "web: is unmanaged", .web = WEB("managed='false'") },
+	{ "sspsppp", "it's gone", .state = HISTORY(FAILED("10000", "1")) },
+	{ "ppppppp", "", .state = HISTORY(FAILED("0", "5")) },
+	{ "sspswwp", "m1: is degraded on a: it's so now",
+		.state = HISTORY(DEGRADED MONITOR("190")) },
+	{ "ppppppp", "", .state = HISTORY(DEGRADED MONITOR("0")) },
+	{ "ppppppp", "", .state = HISTORY(DEGRADED DEMOTE) },
+	{ "ppppppp", "", .fencings = "<r>" EVENT("success") EVENT("failed") "</r>" },
+	{ "sspsppp", "the last fencing of 'a' failed",
+		.fencings = "<r><list>" EVENT("failed") EVENT("success") "</list></r>" },
+	{ "sspswyy", "DRBD resource 'r1' is not up to date: 'a' synchronises it (40 %)",
+		.state = ATTRIBUTE("mirror-r1-resync", "40 %") },
+	{ "sspswpp", "'r2' is not up to date", .state = ATTRIBUTE("mirror-r2-resync", "40 %") },
+	{ "sssswpw", "the only UpToDate replica of r1 is on a",
+		.state = ATTRIBUTE("mirror-r1-only-copy", "yes") },
+	{ "sssswpp", "r2's only UpToDate replica is on 'a'",
+		.state = ATTRIBUTE("mirror-r2-only-copy", "yes") },
+	{ "sspswpp", "DRBD resource 'r1' is not up to date on 'a'",
+		.state = ATTRIBUTE("master-r1", "1000") },
+	{ "ppppppp", "", .state = ATTRIBUTE("master-r1", "10000") },
+	{ "ppppppp", "", .state = ATTRIBUTE("master-other", "5") },
+	{ "ppppppp", "", .state = ATTRIBUTE("master-web", "5") },
+	{ "ssp!p!p", "could not read its replica on a", .verify = "1 100 unreadable 0 a" },
+	{ "ss!!p!!", "could not read its replica on a,b", .verify = "1 100 unreadable 0 a,b" },
+	{ "ss!!p!!", "its replicas differed", .verify = "1 100 different 4" },
+	{ "s!p!ppp", "node 'a' cannot be fenced",
+		.level = "<fencing-level id='l' target='a' index='1' devices='gone'/>" },
 };
 
 __attribute__((format(printf, 1, 2))) static xmlDoc *read_text(const char *format, ...)
@@ -115,7 +115,7 @@ static void test_votes(void)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cuts); i++) {
-		struct health_problems found = { .count = 0 };
+		struct preflight found = { 0 };
 		struct votes votes;
 		xmlDoc *cib = read_text(
 			"<cib><configuration><crm_config><cluster_property_set><nvpair "
@@ -124,8 +124,8 @@ static void test_votes(void)
 			cuts[i].policy);
 
 		votes_read(&votes, cuts[i].votes);
-		health_check_votes(&votes, cib, (const char *[]){ cuts[i].node, NULL }, &found);
-		same(found.count, cuts[i].problems, cuts[i].votes);
+		check_votes(&votes, cib, (const char *[]){ cuts[i].node, NULL }, &found);
+		same(found.obstacles.count, cuts[i].problems, cuts[i].votes);
 		xmlFreeDoc(cib);
 	}
 }
@@ -151,8 +151,10 @@ static void test_device_elsewhere(void)
 		xmlDoc *monitor = read_text(
 			"<result><resources><resource id='f'>%s</resource></resources></result>",
 			asks[i].place);
+		const struct cluster_state cluster = { .cib = xmlDocGetRootElement(cib),
+			.status = xmlDocGetRootElement(monitor) };
 
-		ok(has_device_elsewhere(monitor, cib, asks[i].self, asks[i].node) == asks[i].found,
+		ok(has_device_elsewhere(&cluster, asks[i].self, asks[i].node) == asks[i].found,
 			"a device at '%s', asked on %s for %s", asks[i].place, asks[i].self,
 			asks[i].node);
 		xmlFreeDoc(monitor);
@@ -160,30 +162,70 @@ static void test_device_elsewhere(void)
 	xmlFreeDoc(cib);
 }
 
+static const char *or_else(const char *text, const char *fallback)
+{
+	return text ? text : fallback;
+}
+
+static xmlDoc *read_cib(const struct row *row)
+{
+	return read_text(
+		"<cib have-quorum='%s'><configuration><crm_config><cluster_property_set>%s</cluster_property_set></crm_config>"
+		"<nodes><node id='1' uname='a'/><node id='2' uname='b'/></nodes><resources>"
+		"<primitive id='f' class='stonith' type='fence_virsh'><instance_attributes>"
+		"<nvpair name='pcmk_host_list' value='a b'/></instance_attributes></primitive>"
+		"<clone id='m1'><primitive id='r1' class='ocf' provider='relevo' type='mirror'>"
+		"<instance_attributes><nvpair name='drbd_resource' value='r1'/></instance_attributes>"
+		"<meta_attributes><nvpair name='relevo-last-verify' value='%s'/></meta_attributes></primitive></clone>"
+		"<primitive id='web' class='ocf' provider='relevo' type='domain'>"
+		"<instance_attributes><nvpair name='mirrors' value='r1'/></instance_attributes></primitive>"
+		"</resources><fencing-topology>%s</fencing-topology></configuration>"
+		"<status><node_state uname='a'>%s</node_state></status></cib>",
+		or_else(row->quorum, "1"), or_else(row->options, ""), or_else(row->verify, ""),
+		or_else(row->level, ""), or_else(row->state, ""));
+}
+
+static void test_row(const struct row *row)
+{
+	static const char *const a[] = { "a", NULL }, *const b[] = { "b", NULL };
+	xmlDoc *cib = read_cib(row);
+	xmlDoc *status = read_text(
+		"<cluster_status><nodes><node name='a' id='1' type='member' %s/>"
+		"<node name='b' id='2' type='member' online='true'/></nodes><resources>%s<clone id='m1'>"
+		"<resource id='r1' role='Started' active='true' managed='true'><node name='a'/></resource>"
+		"<resource id='r1' role='Started' active='true' managed='true'><node name='b'/></resource>"
+		"</clone></resources></cluster_status>",
+		or_else(row->node, "online='true'"), or_else(row->web, WEB("managed='true'")));
+	struct cluster_query query = { .fencings = (char *)row->fencings };
+	struct preflight results[7] = { 0 };
+	struct preflight_problems problems;
+	char verdicts[ARRAY_SIZE(results) + 1] = "";
+
+	cluster_state_read(
+		&query.cluster, xmlDocGetRootElement(cib), xmlDocGetRootElement(status), "");
+	problems = preflight_find_problems(&query);
+	preflight_check(&problems, ACTION_DRILL, a, &results[0]);
+	preflight_check(&problems, ACTION_DRILL, b, &results[1]);
+	preflight_check(&problems, ACTION_DRAIN, a, &results[2]);
+	preflight_check(&problems, ACTION_DRAIN, b, &results[3]);
+	preflight_check(&problems, ACTION_FAILBACK, a, &results[4]);
+	preflight_check_move(&problems, &query.cluster.service[1], "a", &results[5]);
+	preflight_check_move(&problems, &query.cluster.service[1], "b", &results[6]);
+	for (size_t i = 0; i < ARRAY_SIZE(results); i++)
+		verdicts[i] = "p!wys"[results[i].verdict];
+	same_text(verdicts, row->verdicts, *row->reason ? row->reason : "no problem");
+	ok(strstr(or_else(results[0].reason, ""), row->reason), "... and the drill says: %s",
+		or_else(results[0].reason, ""));
+	cluster_state_free(&query.cluster);
+	xmlFreeDoc(status);
+	xmlFreeDoc(cib);
+}
+
 int main(void)
 {
 	test_votes();
 	test_device_elsewhere();
-	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		struct health_problems found = { .count = 0 }, back = { .count = 0 };
-		xmlDoc *monitor = read_text(
-			"<pacemaker-result><summary><current_dc with_quorum='%s'/>"
-			"<cluster_options %s/></summary><nodes>%s</nodes><resources>%s</resources>"
-			"%s</pacemaker-result>",
-			rows[i].dc, rows[i].options, rows[i].nodes, rows[i].resources,
-			rows[i].rest);
-		xmlDoc *cib = read_text(
-			"<cib><configuration><resources><clone id='m1'><primitive id='r1' "
-			"type='mirror'/></clone><primitive id='db' type='pgsql'/></resources></configuration><status>%s</status></cib>",
-			rows[i].status);
-
-		health_check(monitor, cib, &found);
-		health_check_failback(monitor, cib, &back);
-		same_text(found.count ? found.lines[0] : "", rows[i].problem, "what is said");
-		same(found.count, rows[i].count, "... and no more");
-		same(back.count, rows[i].back, "... and for the way back");
-		xmlFreeDoc(monitor);
-		xmlFreeDoc(cib);
-	}
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
+		test_row(&rows[i]);
 	return done();
 }

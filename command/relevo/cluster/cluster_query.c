@@ -380,6 +380,21 @@ int cluster_query_state(
 	return run_query(ret, false, deadline, why);
 }
 
+int cluster_query_with_status(struct cluster_query *ret, const xmlNode *status,
+	const struct deadline *deadline, char why[REASON_MAX])
+{
+	xmlDoc *cib = NULL;
+	int r = status_check_size(status, why);
+
+	*ret = (struct cluster_query){ 0 };
+	if (r == 0)
+		r = cluster_read(CLUSTER_CIB, deadline, &cib, why);
+	if (r < 0)
+		return r;
+	return cluster_state_read(
+		&ret->cluster, xmlDocGetRootElement(keep_document(ret, cib)), status, "");
+}
+
 void cluster_query_free(struct cluster_query *query)
 {
 	cluster_state_free(&query->cluster);

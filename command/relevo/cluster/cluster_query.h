@@ -50,6 +50,13 @@ int cluster_query_run(
 int cluster_query_state(
 	struct cluster_query *ret, const struct deadline *deadline, char why[REASON_MAX]);
 
+/*
+ * For a caller that polls the scheduler: reads only the CIB. `status` is a <cluster_status>, and
+ * must outlive the result.
+ */
+int cluster_query_with_status(struct cluster_query *ret, const xmlNode *status,
+	const struct deadline *deadline, char why[REASON_MAX]);
+
 void cluster_query_free(struct cluster_query *query);
 
 /* The forecast for this kind of failure of a node, or NULL. */

@@ -29,13 +29,15 @@
 #include "cib/fence_forecast.h"
 #include "cib/fence_levels.h"
 #include "cib/pacemaker.h"
+#include "cli/arena.h"
 #include "cli/message.h"
+#include "cluster/cluster_query.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/drain_state.h"
 #include "cluster/node_status.h"
 #include "cluster/old_connections.h"
 #include "cluster/scheduler.h"
-#include "relocate/health_checks.h"
+#include "health/preflight.h"
 #include "relocate/migration_estimate.h"
 #include "relocate/migration_limit.h"
 #include "relocate/migration_order.h"
@@ -437,20 +439,24 @@ static int is_away(struct relocation *relocation, const xmlDoc *reply)
 /*
  * Reports each reason for waiting once. A degraded DRBD resource is reported only if it stays so.
  */
-static void report_wait(
-	struct relocation *relocation, enum health_obstacle obstacle, const char *problem)
+static void report_wait(struct relocation *relocation, const struct preflight *preflight)
 {
-	if (!relocation->resync_since && obstacle != OBSTACLE_NODE) {
+	const char *problem = preflight->reason;
+	bool awaits_node =
+		preflight->code == PROBLEM_NODE_LOST || preflight->code == PROBLEM_NODE_OFF ||
+		preflight->code == PROBLEM_NODE_JOINING || preflight->code == PROBLEM_NODE_IDLE;
+
+	if (!relocation->resync_since && !awaits_node) {
 		cli_print_line(
 			relocation->output, "Services move back when their replicas are in sync.");
 		relocation->resync_since = deadline_now();
 	}
-	if (strcmp(relocation->waiting_for, problem) != 0) {
+	if (strncmp(relocation->waiting_for, problem, sizeof(relocation->waiting_for) - 1) != 0) {
 		snprintf(relocation->waiting_for, sizeof(relocation->waiting_for), "%s", problem);
 		relocation->wait_reported = false;
 	}
 	if (relocation->wait_reported ||
-		(obstacle == OBSTACLE_DEGRADED &&
+		(preflight->code == PROBLEM_DEGRADED &&
 			deadline_now() - relocation->resync_since < DEGRADED_MS))
 		return;
 	cli_print_line(relocation->output, "Waiting: %s", problem);
@@ -461,23 +467,24 @@ static void report_wait(
 static int is_ready_for_failback(struct relocation *relocation, const xmlDoc *reply)
 {
 	struct deadline deadline = deadline_in(relocation->timeout_ms);
-	struct health_problems problems = { .count = 0 };
-	xmlDoc *monitor = NULL, *cib = NULL;
+	const struct arena_block *mark = arena_mark();
+	struct preflight preflight = { 0 };
+	struct cluster_query query;
 	char why[REASON_MAX];
-	bool known = cluster_read(CLUSTER_MONITOR, &deadline, &monitor, why) == 0 &&
-		     cluster_read(CLUSTER_CIB, &deadline, &cib, why) == 0;
+	bool is_known =
+		cluster_query_with_status(&query, scheduler_status(reply), &deadline, why) == 0;
 
-	if (known) {
-		enum health_obstacle obstacle;
+	if (is_known) {
+		struct preflight_problems problems = preflight_find_problems(&query);
 
-		health_ignore_other_zones(monitor, cib, relocation->constraints.nodes);
-		obstacle = health_check_failback(monitor, cib, &problems);
-		if (obstacle != OBSTACLE_NONE)
-			report_wait(relocation, obstacle, problems.lines[0]);
+		preflight_check(
+			&problems, ACTION_FAILBACK, relocation->constraints.nodes, &preflight);
 	}
-	xmlFreeDoc(monitor);
-	xmlFreeDoc(cib);
-	return known && !problems.count && scheduler_is_idle(reply);
+	if (preflight_blocks(&preflight))
+		report_wait(relocation, &preflight);
+	cluster_query_free(&query);
+	arena_release(mark);
+	return is_known && !preflight_blocks(&preflight) && scheduler_is_idle(reply);
 }
 
 /* A service that a drain has displaced may return to its preferred node, or stay. */

@@ -11,7 +11,7 @@
 #include "cib/cib.h"
 #include "cli/format.h"
 #include "cluster/data_records.h"
-#include "report/problem_finder.h"
+#include "health/problem.h"
 
 static void report_backup(struct finder *finder, const xmlNode *primitive, enum backup_age age)
 {
@@ -25,26 +25,27 @@ static void report_backup(struct finder *finder, const xmlNode *primitive, enum 
 		set_advice(finder,
 			"Check that the job that runs relevo backup still exists, and read its output. The next complete backup clears this.",
 			NULL);
-		report_problem(finder, id, "its last backup, of %s, is older than %s", when, limit);
+		report_problem(finder, PROBLEM_BACKUP, about_resource(id),
+			"its last backup, of %s, is older than %s", when, limit);
 		break;
 	case BACKUP_AGE_NEVER:
 		set_advice(finder,
 			"Run relevo backup. If the VM needs no backups, this exempts it.", "relevo",
 			"backup", "--max-age=off", id, NULL);
-		report_problem(
-			finder, id, "has never been backed up, and needs a backup every %s", limit);
+		report_problem(finder, PROBLEM_BACKUP, about_resource(id),
+			"has never been backed up, and needs a backup every %s", limit);
 		break;
 	case BACKUP_AGE_FUTURE:
 		set_advice(
 			finder, "Check the clocks of all nodes, and then run relevo backup.", NULL);
-		report_problem(finder, id,
+		report_problem(finder, PROBLEM_BACKUP, about_resource(id),
 			"its last backup is dated in the future, %s, so its age is unknown", when);
 		break;
 	case BACKUP_AGE_BAD_LIMIT:
 		set_advice(finder,
 			"Set the limit again with relevo backup --max-age, or upgrade relevo on this node.",
 			NULL);
-		report_problem(finder, id,
+		report_problem(finder, PROBLEM_BACKUP, about_resource(id),
 			"the age of its last backup is not checked: " BACKUP_MAX_AGE_ATTRIBUTE
 			" has an unknown format");
 		break;

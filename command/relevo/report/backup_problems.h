@@ -3,7 +3,7 @@
 #ifndef RELEVO_BACKUP_PROBLEMS_H
 #define RELEVO_BACKUP_PROBLEMS_H
 
-#include "report/problem_finder.h"
+#include "health/problem.h"
 
 void find_overdue_backups(struct finder *finder, long long now);
 

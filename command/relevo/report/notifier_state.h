@@ -17,9 +17,6 @@
 	"stalled: " /* a code that begins the reason, if another node has set it                   \
 		     */
 
-/* The kind of problem that a failing node is. */
-#define NOTIFIER_PROBLEM "cannot deliver a notification since %s: %s"
-
 struct notifier {
 	bool is_active;          /* the node is a member, and is set up to send */
 	bool is_stalled;         /* its checks have stopped, which also counts as failing */

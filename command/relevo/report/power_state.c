@@ -17,8 +17,8 @@
 #include "cli/quote.h"
 #include "cluster/cluster_tools.h"
 #include "fencing/sbd_config.h"
+#include "health/problem.h"
 #include "report/cold_start.h"
-#include "report/problem_finder.h"
 
 #define SYSTEMCTL_MS    2000
 #define REBOOTS_SHOWN   200 /* bytes of a list of nodes that fit into a message */
@@ -51,8 +51,8 @@ void find_unfinished_shutdown(struct finder *finder)
 	set_advice(finder,
 		"If relevo shutdown was interrupted, run it again with the same options. This starts the services again instead.",
 		"relevo", "shutdown", "--cancel", NULL);
-	report_problem(finder, "", "the cluster is being shut down (%s)",
-		describe_choices(reboots, choices));
+	report_problem(finder, PROBLEM_UNFINISHED, about_cluster(),
+		"the cluster is being shut down (%s)", describe_choices(reboots, choices));
 }
 
 static bool explain_shutdown(char why[REASON_MAX])

@@ -6,7 +6,7 @@
 #include <stdbool.h>
 
 #include "base/log.h"
-#include "report/problem_finder.h"
+#include "health/problem.h"
 
 void find_unfinished_shutdown(struct finder *finder);
 

@@ -1,94 +1,40 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
  * problems: finds the problems that an administrator must know about, each with a remedy. Those of
- * the cluster come first, and those of single services last.
+ * the cluster come first, and those of single services last. The layer health/ finds those that can
+ * hold up an action.
  */
 #include "report/problems.h"
 
 #include <jansson.h>
-#include <libxml/tree.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
-#include "base/cleanup.h"
 #include "base/key_table.h"
 #include "base/state.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cib/fence_devices.h"
-#include "cli/format.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
-#include "cluster/data_records.h"
 #include "cluster/forecast.h"
-#include "cluster/history.h"
-#include "cluster/node_status.h"
 #include "cluster/replica_state.h"
-#include "cluster/votes.h"
-#include "cluster/watchdog_state.h"
+#include "health/cluster_problems.h"
+#include "health/failed_migrations.h"
+#include "health/node_fencing.h"
+#include "health/problem.h"
+#include "health/resource_problems.h"
 #include "report/backup_problems.h"
 #include "report/cold_start.h"
 #include "report/notifier_state.h"
 #include "report/power_state.h"
-#include "report/problem_finder.h"
 #include "report/status_backends.h"
-#include "report/status_fencing.h"
 #include "report/status_format.h"
 #include "report/status_memory.h"
-#include "report/status_migrations.h"
 #include "report/status_operations.h"
 #include "report/status_relocations.h"
 
 #define NAMES_SHOWN 6 /* services that are named when several share a problem */
-
-static void find_in_cluster(struct finder *finder)
-{
-	const struct cluster_state *cluster = &finder->query->cluster;
-
-	if (!cluster->quorate) {
-		set_advice(finder,
-			"The unreachable nodes may be running all services: check them first. This partition starts nothing until it has quorum again. This lists the members.",
-			"corosync-quorumtool", "-s", NULL);
-		report_problem(finder, "", "this partition has no quorum");
-	}
-	if (finder->query->lacks_dc) {
-		set_advice(finder,
-			"That is normal for about a minute after Pacemaker has started. Look again then.",
-			NULL);
-		report_problem(finder, "", "the cluster has not elected its coordinator (DC) yet");
-	}
-	if (!cluster->fencing && !cluster_has_single_node(cluster->cib)) {
-		set_advice(finder,
-			"Enable fencing once each node has a working fence device; relevo doctor checks the devices.",
-			"crm_attribute", "--name",
-			cib_fencing_option(cluster->cib, CIB_FENCING_ENABLED), "--update", "true",
-			NULL);
-		report_problem(finder, "",
-			"fencing is off: the services of a lost site may be started a second time");
-	}
-	if (watchdog_pending(cluster->cib) >= 0) {
-		set_advice(finder,
-			"If no relevo join or relevo leave is running, run the one that was interrupted again.",
-			NULL);
-		report_problem(finder, "",
-			"a change of watchdog fencing has not finished: nothing fails over until it has");
-	}
-	find_unfinished_shutdown(finder);
-	if (finder->query->fencer_hangs) {
-		set_advice(finder, "Its log on this node may show why.", "journalctl", "--unit",
-			"pacemaker", "--since", "-15min", NULL);
-		report_problem(finder, "",
-			"pacemaker's fencer did not answer in time: if a node is lost now, its services may not start elsewhere");
-	}
-	if (finder->query->corosync_hangs) {
-		set_advice(finder, "Its log may show why.", "journalctl", "--unit", "corosync",
-			"--since", "-15min", NULL);
-		report_problem(finder, "", "corosync did not answer in time on this node");
-	}
-}
 
 /* True if the node has the only UpToDate replica, and the resource is also up on another node. */
 static bool has_last_good_replica(const struct cluster_state *cluster, int mirror, int node)
@@ -116,43 +62,15 @@ static void find_last_good_replicas(struct finder *finder, int node)
 		set_advice(finder, "This shows the resync progress of the other replicas.", "ssh",
 			cluster->node[node].name, "drbdadm", "status", NULL);
 	if (count == 1)
-		report_problem(finder, cluster->node[node].name,
+		report_problem(finder, PROBLEM_LAST_REPLICA,
+			about_node(finder, cluster->node[node].name),
 			"%s's only UpToDate replica is here: leave the node on until another one is in sync",
 			names);
 	else if (count)
-		report_problem(finder, cluster->node[node].name,
+		report_problem(finder, PROBLEM_LAST_REPLICA,
+			about_node(finder, cluster->node[node].name),
 			"the only UpToDate replicas of %s%s are here: leave the node on until others are in sync",
 			names, count > NAMES_SHOWN ? " and more" : "");
-}
-
-/* An inquorate partition must not fence. */
-static void advise_lost(struct finder *finder, const char *node)
-{
-	const struct cluster_state *cluster = &finder->query->cluster;
-
-	if (cluster->quorate && fence_has_watchdog(cluster->cib, node))
-		set_advice(finder,
-			"Wait. If no fence device can reach the node, the cluster waits for its watchdog, and then starts its services elsewhere. This shows the progress of the fencing.",
-			"stonith_admin", "--history", node, NULL);
-	else if (cluster->quorate)
-		set_advice(finder,
-			"The node's services start elsewhere once it is fenced. This retries the fencing. If the whole site has no power, no fence device can answer: verify that the node is off, and only then run stonith_admin --confirm with its name.",
-			"stonith_admin", "--reboot", node, NULL);
-	else
-		set_advice(finder,
-			"The node may be healthy, with only its link down: do not fence it from here. This shows the links.",
-			"corosync-cfgtool", "-s", NULL);
-}
-
-/* A node without the vote loses quorum with its peer, whatever the other nodes count. */
-static void find_missing_vote(struct finder *finder, const struct cluster_node *node)
-{
-	if (!votes_lacks_device(&finder->query->votes, node->id))
-		return;
-	set_advice(finder,
-		"Check that corosync-qnetd runs, that its TCP port 5403 is open, and that no other cluster there has this one's name. This restarts the node's connection.",
-		"ssh", node->name, "systemctl", "restart", "corosync-qdevice", NULL);
-	report_problem(finder, node->name, "has no vote from the quorum device");
 }
 
 static void find_failed_delivery(struct finder *finder, int node)
@@ -164,17 +82,10 @@ static void find_failed_delivery(struct finder *finder, int node)
 		return;
 	set_advice(finder, "The delivery is retried. This sends a test message from each node.",
 		"relevo", "notify", "--test", NULL);
-	report_problem(finder, finder->query->cluster.node[node].name, NOTIFIER_PROBLEM,
+	report_problem(finder, PROBLEM_NOTIFIER,
+		about_node(finder, finder->query->cluster.node[node].name),
+		"cannot deliver a notification since %s: %s",
 		problem_time((time_t)notifier.failing_since, since), notifier.reason);
-}
-
-/* True for the guest node of a VM that is meant to be stopped. */
-static bool is_switched_off(const struct cluster_state *cluster, const struct cluster_node *node)
-{
-	int service = *node->container ? cluster_service_of(cluster, node->container) : -1;
-
-	return service >= 0 &&
-	       (!cluster->service[service].wanted || cluster->service[service].away);
 }
 
 static void find_in_nodes(struct finder *finder)
@@ -182,25 +93,7 @@ static void find_in_nodes(struct finder *finder)
 	const struct cluster_state *cluster = &finder->query->cluster;
 
 	for (int i = 0; i < cluster->nodes; i++) {
-		const struct cluster_node *node = &cluster->node[i];
-
-		if (node->state == NODE_LOST) {
-			advise_lost(finder, node->name);
-			report_problem(finder, node->name, "is lost, and not fenced yet");
-		} else if (node->state == NODE_OFF && !is_switched_off(cluster, node)) {
-			set_advice(finder,
-				"Check that the node has power and boots. If it is up, this makes it rejoin the cluster.",
-				"ssh", node->name, "systemctl", "start", "pacemaker", NULL);
-			report_problem(finder, node->name, "is not in the cluster");
-		} else if (node->state == NODE_JOINING && node->runs && !node->is_leaving &&
-			   !finder->query->lacks_dc) {
-			set_advice(finder,
-				"If this lasts, Pacemaker has ended there without stopping them, and nothing monitors them.",
-				"ssh", node->name, "systemctl", "start", "pacemaker", NULL);
-			report_problem(finder, node->name,
-				"has services, but is not a full member of the cluster");
-		}
-		find_missing_vote(finder, node);
+		find_node_problems(finder, i);
 		find_overcommitted_node(finder, i);
 		find_last_good_replicas(finder, i);
 		find_failed_delivery(finder, i);
@@ -223,62 +116,16 @@ static void find_in_ringd(struct finder *finder)
 		if (strcmp(state, "without ringd") == 0) {
 			set_advice(finder, "This starts it, now and at each boot.", "ssh", name,
 				"systemctl", "enable", "--now", "ringd", NULL);
-			report_problem(finder, name,
+			report_problem(finder, PROBLEM_RINGD, about_node(finder, name),
 				"runs without ringd: its guests cannot be fenced, or live-migrated on DRBD, and only a constraint keeps them off a stale replica");
 		} else if (strcmp(state, "blind") == 0) {
 			set_advice(finder, "This runs the same libvirt query as ringd.", "ssh",
 				name, "virsh", "list", "--all", NULL);
-			report_problem(finder, name,
+			report_problem(finder, PROBLEM_RINGD, about_node(finder, name),
 				"has a ringd that does not know its guests: look at its libvirt");
 		}
 	}
 	json_decref(ring);
-}
-
-static const char resync_advice[] =
-	"This clears when the replicas are in sync again. The command shows the progress.";
-
-/* Points to DRBD's status for a DRBD resource, and to the agent's monitor for any other. */
-static void advise_degraded(
-	struct finder *finder, const struct cluster_service *service, int node, const char *id)
-{
-	const struct cluster_state *cluster = &finder->query->cluster;
-	const char *host = cluster->node[node].name;
-
-	if (service->drbd < 0)
-		set_advice(finder, "This shows what its agent finds.", "ssh", host, "crm_resource",
-			"--force-check", "-V", "--resource", id, NULL);
-	else if (mirror_has_split_brain(cluster, service->drbd))
-		set_advice(finder,
-			"This shows what each host would lose, and asks before it discards anything.",
-			"relevo", "recover", cluster->mirror[service->drbd].resource, NULL);
-	else if (replica_resync_progress(cluster, service->drbd))
-		set_advice(finder, resync_advice, "ssh", host, "drbdadm", "status", NULL);
-	else
-		set_advice(finder,
-			"If the other node or the link is down, fix that first: DRBD then reconnects automatically. This shows DRBD's state.",
-			"ssh", host, "drbdadm", "status", NULL);
-}
-
-static void find_degraded(struct finder *finder, const struct cluster_service *service)
-{
-	const struct cluster_state *cluster = &finder->query->cluster;
-
-	for (int i = 0; i < cluster->nodes; i++)
-		for (const xmlNode *part = cib_next_part(service->resource, NULL);
-			part && node_set_has(service->degraded, i);
-			part = cib_next_part(service->resource, part)) {
-			const char *reason = history_degraded(
-				cluster->cib, cluster->node[i].name, xml_get(part, "id"), NULL);
-			char text[PROBLEM_MAX / 2];
-
-			if (!reason)
-				continue;
-			advise_degraded(finder, service, i, xml_get(part, "id"));
-			report_problem(finder, service->name, "is degraded on %s%s%s",
-				cluster->node[i].name, *reason ? ": " : "",
-				history_reword(reason, text, sizeof(text)));
-		}
 }
 
 /* A DRBD resource of the service that is up on no node, or NULL. */
@@ -305,7 +152,7 @@ static void report_waiting(
 	snprintf(option, sizeof(option), "--without=%s", node);
 	set_advice(finder, replica_wait_advice(cluster, wait, advice, sizeof(advice)), "relevo",
 		"recover", option, NULL);
-	report_problem(finder, service,
+	report_problem(finder, PROBLEM_NOT_RUNNING, about_resource(service),
 		"%s: it waits for %s, whose replica may be newer; no replica is known to be current",
 		wait->is_frozen ? "has its I/O suspended" : "does not run", node);
 }
@@ -315,7 +162,7 @@ static void report_failed_starts(struct finder *finder, const char *service)
 	set_advice(finder,
 		"The cluster tries again when the failures expire. If they were caused by the wait for a replica, this starts it now.",
 		"crm_resource", "--cleanup", "--resource", service, "--operation", "start", NULL);
-	report_problem(finder, service,
+	report_problem(finder, PROBLEM_NOT_RUNNING, about_resource(service),
 		"does not run: its start has failed, but its replicas are ready now");
 }
 
@@ -332,7 +179,7 @@ static void report_out_of_date(struct finder *finder, const char *service, int a
 			? "Repair that host's disk. Then attach it if DRBD is up there, or else clear the failures or end the standby"
 			: "Switch that host on");
 	set_advice(finder, advice, "drbdadm", "status", NULL);
-	report_problem(finder, service,
+	report_problem(finder, PROBLEM_NOT_RUNNING, about_resource(service),
 		"does not run: it waits for %s%s, because the remaining replica is out of date",
 		is_member ? "the disk of " : "", node);
 }
@@ -342,7 +189,7 @@ static void report_scattered_data(struct finder *finder, const char *service)
 	set_advice(finder,
 		"Repair the replication link, so that one host can receive the other's data. On each host, this shows the disks.",
 		"drbdadm", "status", NULL);
-	report_problem(finder, service,
+	report_problem(finder, PROBLEM_NOT_RUNNING, about_resource(service),
 		"does not run: it waits for the replication link, because no host has current replicas of all its disks");
 }
 
@@ -367,53 +214,11 @@ static void report_not_running(struct finder *finder, const struct cluster_servi
 	else
 		set_advice(finder, "This shows why it cannot run.", "crm_resource", "--why",
 			"--resource", mirror ? mirror->name : service->name, NULL);
-	report_problem(finder, service->name, "%s%s",
+	report_problem(finder, PROBLEM_NOT_RUNNING, about_resource(service->name), "%s%s",
 		!node_set_any(service->copies) ? "does not run"
 		: service->clone               ? "is promoted nowhere"
 					       : "runs only in part",
 		words);
-}
-
-/* The cause may be maintenance mode of the cluster or a node, or the service's is-managed. */
-static void report_unmanaged(struct finder *finder, const struct cluster_service *service)
-{
-	static const char back[] = "After the maintenance, this makes the cluster manage it again.";
-	const struct cluster_state *cluster = &finder->query->cluster;
-	int node = 0;
-
-	while (node < cluster->nodes && cluster->node[node].state != NODE_MAINTENANCE)
-		node++;
-	if (cib_is_true(cib_property(cluster->cib, "maintenance-mode")))
-		set_advice(finder, back, "crm_attribute", "--name", "maintenance-mode", "--update",
-			"false", NULL);
-	else if (node < cluster->nodes && node_set_has(service_nodes(service), node))
-		set_advice(finder, back, "crm_attribute", "--node", cluster->node[node].name,
-			"--name", "maintenance", "--update", "false", NULL);
-	else
-		set_advice(finder, back, "crm_resource", "--resource", service->name, "--meta",
-			"--set-parameter", "is-managed", "--parameter-value", "true", NULL);
-	report_problem(
-		finder, service->name, "is unmanaged: the cluster does not start, stop or move it");
-}
-
-static void find_failed_verification(struct finder *finder, const struct cluster_drbd *mirror)
-{
-	struct verify_record record = verify_record_read(mirror->primitive);
-	char when[PROBLEM_TIME_MAX], size[24];
-
-	if (record.result != VERIFY_DIFFERENT && record.result != VERIFY_UNREADABLE)
-		return;
-	problem_time((time_t)record.time, when);
-	set_advice(finder,
-		"Look for errors of the disks in the kernel logs of both hosts. This compares the replicas again, and names the command that repairs one.",
-		"relevo", "verify", mirror->resource, NULL);
-	if (record.result == VERIFY_DIFFERENT)
-		report_problem(finder, mirror->resource,
-			"its replicas differed in %s when relevo verify compared them at %s",
-			format_bytes(size, record.kib * 1024), when);
-	else
-		report_problem(finder, mirror->resource,
-			"relevo verify could not read its replica on %s at %s", record.host, when);
 }
 
 static void find_in_services(struct finder *finder)
@@ -435,50 +240,7 @@ static void find_in_services(struct finder *finder)
 		else if (service->wanted && !node_set_any(service->on) && !service->away &&
 			 !service_waits_for_host(cluster, service))
 			report_not_running(finder, service);
-		if (!service->managed)
-			report_unmanaged(finder, service);
-		find_degraded(finder, service);
-	}
-	for (int i = 0; i < cluster->mirrors; i++)
-		find_failed_verification(finder, &cluster->mirror[i]);
-}
-
-/* The exit reason, or the meaning of the exit code. */
-static void explain_failure(const xmlNode *record, char *words, size_t size)
-{
-	const char *reason = xml_get(record, "exit-reason");
-
-	if (*reason)
-		snprintf(words, size, "%s", reason);
-	else if (xml_is(record, "op-status", "2"))
-		snprintf(words, size, "timed out");
-	else if (xml_is(record, "rc-code", "7"))
-		snprintf(words, size, "not running");
-	else
-		snprintf(words, size, "exit code %s", xml_get(record, "rc-code"));
-}
-
-static void find_failures(struct finder *finder)
-{
-	const struct cluster_state *cluster = &finder->query->cluster;
-
-	for (int i = 0; i < cluster->nodes; i++) {
-		const xmlNode *state = history_node(cluster->cib, cluster->node[i].name);
-
-		for (const xmlNode *one = history_next_failure(state, NULL); one;
-			one = history_next_failure(state, one)) {
-			char when[PROBLEM_TIME_MAX], words[PROBLEM_MAX / 2];
-
-			explain_failure(one, words, sizeof(words));
-			problem_time((time_t)atoll(xml_get(one, "last-rc-change")), when);
-			set_advice(finder,
-				"After the cause is fixed, this clears the failure so that the cluster tries again.",
-				"crm_resource", "--cleanup", "--resource",
-				xml_get(one->parent, "id"), "--node", cluster->node[i].name, NULL);
-			report_problem(finder, xml_get(one->parent, "id"),
-				"%s failed on %s at %s: %s", xml_get(one, "operation"),
-				cluster->node[i].name, when, words);
-		}
+		find_service_problems(finder, service);
 	}
 }
 
@@ -546,7 +308,7 @@ static void advise_outage(
 			"Stop or shrink a VM, or raise that attribute of a host. This shows the figures.",
 			"crm_simulate", "--live-check", "--show-utilization", NULL);
 	else if (end->cause == CAUSE_MIRROR)
-		set_advice(finder, resync_advice, "ssh", node, "drbdadm", "status", NULL);
+		advise_resync(finder, node);
 	else if (end->cause == CAUSE_STANDBY || end->cause == CAUSE_NODE_MAINTENANCE)
 		set_advice(finder, "When the work there is done, this lets the node serve again.",
 			"crm_attribute", "--node", node, "--name",
@@ -557,12 +319,6 @@ static void advise_outage(
 	else
 		set_advice(finder, "This shows the constraints that decide where it may run.",
 			"crm_resource", "--constraints", "--resource", service->name, NULL);
-}
-
-static void report_unanswered(struct finder *finder, const char *name)
-{
-	report_problem(finder, name,
-		"what happens if it fails is not known: pacemaker's scheduler did not answer");
 }
 
 /* True if the service may run only at the site of a failing host. */
@@ -591,7 +347,6 @@ static bool is_outage(
 static void find_in_forecast(struct finder *finder, const struct forecast_site *site)
 {
 	const struct cluster_query *query = finder->query;
-	const char *about = site->host ? site->host : site->site;
 	const struct forecast *result = site->result;
 	struct key_table *by_reason = key_table_new(query->cluster.services);
 	char names[PROBLEM_MAX / 2];
@@ -600,14 +355,15 @@ static void find_in_forecast(struct finder *finder, const struct forecast_site *
 		if (is_outage(query, site, i))
 			key_table_add(by_reason, result[i].reason, i);
 	if (site->unanswered)
-		report_unanswered(finder, about);
+		report_problem(finder, PROBLEM_FORECAST, about_failure(finder, site),
+			"what happens if it fails is not known: pacemaker's scheduler did not answer");
 	for (int i = 0; i < query->cluster.services; i++) {
 		if (!is_outage(query, site, i) || is_reported(result, by_reason, i))
 			continue;
 		list_affected(query, result, by_reason, i, names, sizeof(names));
 		advise_outage(finder, &query->cluster.service[i], &result[i]);
-		report_problem(finder, about, "if it failed now, %s would not run: %s", names,
-			result[i].reason);
+		report_problem(finder, PROBLEM_FORECAST, about_failure(finder, site),
+			"if it failed now, %s would not run: %s", names, result[i].reason);
 	}
 	key_table_free(by_reason);
 	find_memory_shortfalls(finder, site);
@@ -625,16 +381,18 @@ int problems_find(const struct cluster_query *query, problem_taker *take, void *
 {
 	struct finder finder = { .query = query, .take = take, .data = data };
 
-	find_in_cluster(&finder);
+	find_cluster_problems(&finder);
+	find_unfinished_shutdown(&finder);
 	find_unfinished_operations(&finder);
 	find_interrupted_relocations(&finder, time(NULL));
 	find_in_nodes(&finder);
 	fencing_find_problems(&finder);
 	find_in_ringd(&finder);
 	find_in_services(&finder);
+	find_failed_verifications(&finder);
 	find_backend_problems(&finder);
 	find_uncounted_guests(&finder);
-	find_failures(&finder);
+	find_failed_actions(&finder);
 	find_failed_migrations(&finder, time(NULL));
 	/* An inquorate partition cannot predict what the other nodes would do. */
 	if (query->cluster.quorate)

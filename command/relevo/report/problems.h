@@ -4,7 +4,7 @@
 #define RELEVO_PROBLEMS_H
 
 #include "cluster/cluster_query.h"
-#include "report/problem_finder.h"
+#include "health/problem.h"
 
 /* Calls `take` for each problem. Returns their number. */
 int problems_find(const struct cluster_query *query, problem_taker *take, void *data);

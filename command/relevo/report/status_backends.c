@@ -22,8 +22,8 @@
 #include "cluster/history.h"
 #include "cluster/operation_state.h"
 #include "cluster/private_attributes.h"
+#include "health/problem.h"
 #include "net/backend_report.h"
-#include "report/problem_finder.h"
 #include "report/status_format.h"
 
 #define NAMES_SHOWN 8
@@ -345,17 +345,21 @@ static void find_failed_backends(struct finder *finder, const struct balanced *o
 		snprintf(from, sizeof(from), ", seen from %s", cluster->node[one->worst].name);
 	if (balanced_has_no_backend_up(one) && total == 0) {
 		set_advice(finder, "Add a VM whose name matches the service's pattern.", NULL);
-		report_problem(finder, one->name, "has no backends, and so answers no request");
+		report_problem(finder, PROBLEM_BALANCER, about_resource(one->name),
+			"has no backends, and so answers no request");
 	} else if (balanced_has_no_backend_up(one)) {
 		set_advice(finder, advice, NULL);
-		report_problem(finder, one->name, "none of its %d backends is up%s", total, from);
+		report_problem(finder, PROBLEM_BALANCER, about_resource(one->name),
+			"none of its %d backends is up%s", total, from);
 	} else if (one->is_served && total > 0 && !one->report.count[BACKEND_UP] && !failed) {
 		set_advice(
 			finder, "This is normal for two seconds after a start or a reload.", NULL);
-		report_problem(finder, one->name, "no backend has passed a health check yet");
+		report_problem(finder, PROBLEM_BALANCER, about_resource(one->name),
+			"no backend has passed a health check yet");
 	} else if (failed > 0) {
 		set_advice(finder, advice, NULL);
-		report_problem(finder, one->name, "%d of %d backends %s down%s: %s", failed, total,
+		report_problem(finder, PROBLEM_BALANCER, about_resource(one->name),
+			"%d of %d backends %s down%s: %s", failed, total,
 			failed == 1 ? "is" : "are", from, finish_list(&names, failed));
 	}
 }
@@ -372,7 +376,8 @@ static void find_unknown_backends(struct finder *finder, const struct balanced *
 	set_advice(finder,
 		"The balancer's monitor reports them within a minute, unless the cluster does not manage the balancer there, or that node has an older release of relevo.",
 		NULL);
-	report_problem(finder, one->name, "the state of its backends is unknown on %s", nodes);
+	report_problem(finder, PROBLEM_BALANCER, about_resource_on(one->name, unknown),
+		"the state of its backends is unknown on %s", nodes);
 }
 
 /* relevo serve spells a name with other than ASCII characters differently for HAProxy. */
@@ -407,7 +412,7 @@ static bool report_missing_backends(struct finder *finder, const struct balanced
 		return false;
 	set_advice(finder, "This writes its file again, and reloads its balancers.", "relevo",
 		"serve", one->name, NULL);
-	report_problem(finder, one->name,
+	report_problem(finder, PROBLEM_BALANCER, about_resource_on(one->name, node_set_of(node)),
 		"its balancer on %s is out of date, and lacks %s: run relevo serve %s",
 		cluster->node[node].name, finish_list(&names, count), one->name);
 	return true;
@@ -437,7 +442,7 @@ static void find_outdated_service(struct finder *finder, const struct balanced *
 	} else if (!has_operation(operations, OPERATION_INTERRUPTED)) {
 		set_advice(
 			finder, "This finishes the change.", "relevo", subcommand, one->name, NULL);
-		report_problem(finder, one->name,
+		report_problem(finder, PROBLEM_UNFINISHED, about_resource(one->name),
 			"its last change has not finished: run relevo %s %s", subcommand,
 			one->name);
 	}
@@ -455,7 +460,7 @@ static void find_expired_certificate(struct finder *finder, const struct balance
 	set_advice(finder,
 		"Clients refuse it. Name the renewed file, also if you have copied it to the hosts by hand.",
 		NULL);
-	report_problem(finder, one->name,
+	report_problem(finder, PROBLEM_BALANCER, about_resource(one->name),
 		"its certificate expired on %s: run relevo change %s certificate=FILE", day,
 		one->name);
 }

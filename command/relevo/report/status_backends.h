@@ -13,8 +13,8 @@
 #include "balancing/served.h"
 #include "cluster/cluster_query.h"
 #include "cluster/node_set.h"
+#include "health/problem.h"
 #include "net/backend_report.h"
-#include "report/problem_finder.h"
 
 /* A service of relevo serve, or a balancer that was configured by hand. */
 struct balanced {

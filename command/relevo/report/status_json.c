@@ -17,10 +17,10 @@
 #include "cluster/memory_use.h"
 #include "cluster/replica_state.h"
 #include "cluster/resource_status.h"
+#include "health/node_fencing.h"
 #include "report/outage_log.h"
 #include "report/problems.h"
 #include "report/status_backends.h"
-#include "report/status_fencing.h"
 #include "report/status_operations.h"
 #include "report/status_relocations.h"
 

@@ -107,7 +107,7 @@ void find_overcommitted_node(struct finder *finder, int node)
 	if (room >= 0 || cluster->node[node].memory < 0)
 		return;
 	advise_memory(finder);
-	report_problem(finder, cluster->node[node].name,
+	report_problem(finder, PROBLEM_MEMORY, about_node(finder, cluster->node[node].name),
 		"is overcommitted: its VMs need %s more memory than it has",
 		memory_format(size, -room));
 }
@@ -148,7 +148,7 @@ void find_uncounted_guests(struct finder *finder)
 		"Give each of these VMs its memory in MiB, or 0 if it is not to count. This does it for the first one, with the number in place of MIB.",
 		"crm_resource", "--resource", first, "--utilization", "--set-parameter",
 		"host_memory", "--parameter-value", "MIB", NULL);
-	report_problem(finder, "",
+	report_problem(finder, PROBLEM_MEMORY, about_cluster(),
 		"the memory of %s is not known (utilization host_memory), so N+1 may not hold",
 		all.names);
 }
@@ -167,7 +167,7 @@ bool find_unplaced_service(struct finder *finder, const struct cluster_service *
 		return false;
 	if (!advise_join(finder, service, NULL, hint))
 		advise_memory(finder);
-	report_problem(finder, service->name,
+	report_problem(finder, PROBLEM_NOT_RUNNING, about_resource(service->name),
 		"does not run: no host has room for it, %s of memory is missing%s",
 		memory_format(size, missing), hint);
 	return true;
@@ -211,7 +211,6 @@ static struct affected list_shortage(
 void find_memory_shortfalls(struct finder *finder, const struct forecast_site *site)
 {
 	const struct cluster_state *cluster = &finder->query->cluster;
-	const char *about = site->host ? site->host : site->site;
 
 	for (enum shortage shortage = 0; shortage <= SHORTAGE_OVERCOMMITS; shortage++) {
 		struct affected all = list_shortage(cluster, site->result, shortage);
@@ -228,15 +227,15 @@ void find_memory_shortfalls(struct finder *finder, const struct forecast_site *s
 		memory_format(size, all.missing);
 		status_nodes(cluster, all.targets, targets, sizeof(targets));
 		if (shortage == SHORTAGE_NO_ROOM)
-			report_problem(finder, about,
+			report_problem(finder, PROBLEM_MEMORY, about_failure(finder, site),
 				"if it failed now, %s would not fit: %s of memory is missing%s",
 				all.names, size, hint);
 		else if (shortage == SHORTAGE_DISPLACED)
-			report_problem(finder, about,
+			report_problem(finder, PROBLEM_MEMORY, about_failure(finder, site),
 				"if it failed now, %s would be stopped to make room for another VM: %s of memory is missing",
 				all.names, size);
 		else
-			report_problem(finder, about,
+			report_problem(finder, PROBLEM_MEMORY, about_failure(finder, site),
 				"if it failed now, %s would start, but overcommit %s: %s of memory is missing",
 				all.names, targets, size);
 	}

@@ -7,7 +7,7 @@
 
 #include "cluster/cluster_state.h"
 #include "cluster/forecast.h"
-#include "report/problem_finder.h"
+#include "health/problem.h"
 
 #define MEMORY_TEXT_MAX 32
 

@@ -20,7 +20,7 @@
 #include "cluster/cluster_query.h"
 #include "cluster/constraints.h"
 #include "cluster/operation_state.h"
-#include "report/problem_finder.h"
+#include "health/problem.h"
 #include "storage/incomplete_disks.h"
 
 static const char *const state_names[] = {
@@ -153,12 +153,13 @@ static void report_operation(struct finder *finder, const struct operation_recor
 		set_advice(finder, advice, NULL);
 		free(finder->command);
 		finder->command = strdup(texts.finish);
-		report_problem(finder, texts.subject,
+		report_problem(finder, PROBLEM_UNFINISHED,
+			(struct problem_subject){ .about = texts.subject },
 			"relevo %s has not finished: it began on %s at %s, and no longer reports that it runs",
 			texts.subcommand, texts.host, problem_time((time_t)record->time, when));
 	} else {
 		set_advice(finder, "Run relevo status on the node with the newest release.", NULL);
-		report_problem(finder, "",
+		report_problem(finder, PROBLEM_UNFINISHED, about_cluster(),
 			"an operation has not finished, and this release cannot read its record");
 	}
 	free_texts(&texts);
@@ -185,8 +186,8 @@ static void find_unprepared_hosts(struct finder *finder)
 			continue;
 		set_advice(finder, "Run this on another host. It says what is missing.", "relevo",
 			"join", node, NULL);
-		report_problem(finder, node, "is not prepared for %s, which cannot run there",
-			xml_get(ban, "rsc"));
+		report_problem(finder, PROBLEM_UNPREPARED_HOST, about_node(finder, node),
+			"is not prepared for %s, which cannot run there", xml_get(ban, "rsc"));
 	}
 }
 
@@ -212,7 +213,7 @@ static void find_incomplete_disks(struct finder *finder)
 		set_advice(finder,
 			"Run relevo restore or relevo rollback. Delete the constraint only if you have repaired or removed the disk by hand.",
 			NULL);
-		report_problem(finder, xml_get(ban, "rsc"),
+		report_problem(finder, PROBLEM_INCOMPLETE_DISK, about_resource(xml_get(ban, "rsc")),
 			"disk %s is partly overwritten, so the constraint %s keeps the VM from starting",
 			incomplete_disk_of(ban), xml_get(ban, "id"));
 	}
@@ -230,7 +231,8 @@ void find_unfinished_operations(struct finder *finder)
 	if (!has_unrecorded_join(finder->query))
 		return;
 	set_advice(finder, "If it is no longer running, run the same command again.", NULL);
-	report_problem(finder, "", "relevo join has not finished, according to " COROSYNC_CONF);
+	report_problem(finder, PROBLEM_UNFINISHED, about_cluster(),
+		"relevo join has not finished, according to " COROSYNC_CONF);
 }
 
 static void show_operation(

@@ -7,7 +7,7 @@
 #include <stdio.h>
 
 #include "cluster/cluster_query.h"
-#include "report/problem_finder.h"
+#include "health/problem.h"
 
 /* An unfinished operation is a problem if its command is known to have ended. */
 void find_unfinished_operations(struct finder *finder);

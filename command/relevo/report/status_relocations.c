@@ -18,8 +18,8 @@
 #include "cli/quote.h"
 #include "cli/subcommand.h"
 #include "cluster/drain_state.h"
+#include "health/problem.h"
 #include "relocate/relocation_state.h"
-#include "report/problem_finder.h"
 #include "report/status_format.h"
 
 /* The query of a lease gets this fraction of --timeout, because a report can need several. */
@@ -189,7 +189,8 @@ void find_interrupted_relocations(struct finder *finder, long long now)
 			finder, "This finishes it, and removes its temporary constraints.", NULL);
 		free(finder->command);
 		finder->command = strdup(read_member(entry, "finish_command"));
-		report_problem(finder, read_member(entry, "name"),
+		report_problem(finder, PROBLEM_UNFINISHED,
+			(struct problem_subject){ .about = read_member(entry, "name") },
 			"a %s was interrupted: it began on %s at %s", read_member(entry, "kind"),
 			read_member(entry, "node"),
 			problem_time(

@@ -10,7 +10,7 @@
 #include <stdio.h>
 
 #include "cluster/cluster_state.h"
-#include "report/problem_finder.h"
+#include "health/problem.h"
 
 /* An array with an object for each, for json_decref(). */
 json_t *status_relocations_json(const struct cluster_state *cluster, long long now);

@@ -4,7 +4,6 @@
  * timed constraints, so no constraint stays behind that would move the service again after a
  * failure.
  */
-#include <errno.h>
 #include <libxml/tree.h>
 #include <poll.h>
 #include <stdbool.h>
@@ -28,9 +27,9 @@
 #include "cluster/cluster_tools.h"
 #include "cluster/constraints.h"
 #include "cluster/drain_state.h"
-#include "cluster/replica_state.h"
 #include "cluster/resource_status.h"
 #include "cluster/scheduler.h"
+#include "health/preflight.h"
 #include "ocf/param.h"
 #include "relocate/migration_targets.h"
 #include "relocate/relocate.h"
@@ -81,6 +80,7 @@ static const struct param rows[] = {
 struct move {
 	const char *name, *node; /* as the user gave them, or NULL */
 	struct cluster_query query;
+	struct preflight_problems problems; /* of `query` */
 	int *target; /* the target node of each service in `query`; -1: it stays */
 	int count;   /* of the services that move */
 
@@ -247,13 +247,11 @@ static int report_skipped(const struct move *move)
 	return count;
 }
 
-/* Refuses without quorum, and while a drain, a drill or another move is in progress. */
-static enum exit_code check_cluster(const struct cluster_state *state)
+/* Refuses while a drain, a drill or another move is in progress. */
+static enum exit_code check_other_relocations(const struct cluster_state *state)
 {
 	const xmlNode *drained = drain_next_constraint(state->cib->doc, NULL);
 
-	if (!state->quorate)
-		return cli_error(0, NULL, "not now: the cluster has no quorum");
 	if (drained)
 		return cli_error(0, "relevo drain NODE --end moves its services back",
 			"not now: '%s' is drained", xml_get(drained, "node"));
@@ -275,10 +273,8 @@ static enum exit_code choose_targets(struct move *move)
 	r = cluster_query_run(&move->query, &deadline, why);
 	if (r < 0)
 		return cli_error(0, cluster_hint(r), "%s", why);
-	free(move->target);
-	move->target = malloc(((size_t)state->services + 1) * sizeof(*move->target));
-	if (!move->target)
-		return cli_error(ENOMEM, NULL, "cannot query the cluster");
+	move->problems = preflight_find_problems(&move->query);
+	move->target = arena_alloc(((size_t)state->services + 1) * sizeof(*move->target));
 	for (int i = 0; i < state->services; i++)
 		move->target[i] = -1;
 	move->count = 0;
@@ -286,40 +282,20 @@ static enum exit_code choose_targets(struct move *move)
 		code = choose_one(move);
 	else
 		choose_all(move);
-	return code == EXIT_OK && move->count ? check_cluster(state) : code;
+	return code == EXIT_OK && move->count ? check_other_relocations(state) : code;
 }
 
-/* In ascending order of precedence. */
-enum move_delay { DELAY_NONE, DELAY_FAULT, DELAY_RESYNC, DELAY_SPLIT_BRAIN };
-
-/* Finds why the node, or one of the service's replicas on it, is not ready. */
-static enum move_delay find_service_delay(const struct cluster_state *state,
-	const struct cluster_service *service, int node, char reason[REASON_MAX])
+/* Judges the moves of all services to their targets. */
+static struct preflight check_targets(const struct move *move)
 {
-	if (state->node[node].state != NODE_ONLINE) {
-		snprintf(
-			reason, REASON_MAX, "%.60s is joining the cluster", state->node[node].name);
-		return DELAY_FAULT;
-	}
-	for (int i = 0; i < service->mirrors; i++) {
-		int mirror = service->mirror[i], last_good = last_good_replica(state, mirror);
-		const char *resync = replica_resync_progress(state, mirror);
-		struct replica_state replica = replica_state(state, mirror, node);
+	const struct cluster_state *state = &move->query.cluster;
+	struct preflight preflight = { 0 };
 
-		if (resync)
-			snprintf(replica.problem, sizeof(replica.problem), "is %.*s synchronised",
-				(int)strcspn(resync, " "), resync);
-		else if (!replica.blocks_failover && last_good >= 0 && last_good != node)
-			snprintf(replica.problem, sizeof(replica.problem), "is not up to date");
-		else if (!replica.blocks_failover)
-			continue;
-		snprintf(reason, REASON_MAX, "the replica of %.60s on %.60s %.200s",
-			state->mirror[mirror].resource, state->node[node].name, replica.problem);
-		if (resync)
-			return DELAY_RESYNC;
-		return replica.is_split_brain ? DELAY_SPLIT_BRAIN : DELAY_FAULT;
-	}
-	return DELAY_NONE;
+	for (int i = 0; i < state->services; i++)
+		if (move->target[i] >= 0)
+			preflight_check_move(&move->problems, &state->service[i],
+				state->node[move->target[i]].name, &preflight);
+	return preflight;
 }
 
 static bool is_named(const struct move *move, const struct service_move *service)
@@ -348,30 +324,12 @@ static bool is_named_service_moving(const struct move *move)
 	return false;
 }
 
-/* Finds why the services cannot move now. */
-static enum move_delay find_delay(const struct move *move, char reason[REASON_MAX])
+/* True if the move must wait for the cluster's present transition. */
+static bool is_cluster_busy(const struct move *move)
 {
-	const struct cluster_state *state = &move->query.cluster;
-	enum move_delay found = DELAY_NONE;
-
-	for (int i = 0; i < state->services; i++) {
-		char service_reason[REASON_MAX];
-		enum move_delay delay = move->target[i] < 0
-						? DELAY_NONE
-						: find_service_delay(state, &state->service[i],
-							  move->target[i], service_reason);
-
-		if (delay > found) {
-			found = delay;
-			memcpy(reason, service_reason, sizeof(service_reason));
-		}
-	}
-	if (found || scheduler_is_idle(move->record.services.document))
-		return found;
-	if (move->name && !move->count && !is_named_service_moving(move))
-		return DELAY_NONE;
-	snprintf(reason, REASON_MAX, "the cluster is busy");
-	return DELAY_FAULT;
+	if (scheduler_is_idle(move->record.services.document))
+		return false;
+	return !move->name || move->count || is_named_service_moving(move);
 }
 
 /*
@@ -391,34 +349,51 @@ static int predict_moves(xmlDoc *cib, struct service_moves *ret, char why[REASON
 	return 0;
 }
 
+/* Why the services cannot move now, or NULL. `preflight` is the result for their targets. */
+static const char *find_delay(struct move *move, const struct preflight *preflight)
+{
+	char why[REASON_MAX];
+	int r = predict_moves(NULL, &move->record.services, why);
+
+	if (preflight_blocks(preflight))
+		return preflight->reason;
+	if (r < 0)
+		return arena_printf("%s", why);
+	return is_cluster_busy(move) ? "the cluster is busy" : NULL;
+}
+
 /*
  * Waits until the services can move, or none has to. A resync may take hours; every other wait is
  * limited by --limit. Nothing has been changed yet, so a signal may end the process.
  */
 static enum exit_code await_readiness(struct move *move)
 {
-	char reason[REASON_MAX], reported[REASON_MAX] = "";
+	const struct arena_block *mark = arena_mark();
+	char reported[REASON_MAX] = "";
 	long long end = deadline_now() + options.limit;
 	enum exit_code code;
 
 	/* A service that is on its target now may be about to leave it. */
 	while ((code = choose_targets(move)) == EXIT_OK) {
-		int r = predict_moves(NULL, &move->record.services, reason);
-		enum move_delay delay = r < 0 ? DELAY_FAULT : find_delay(move, reason);
+		struct preflight preflight = check_targets(move);
+		const char *reason = find_delay(move, &preflight);
 
-		if (!delay)
+		if (!reason)
 			break;
-		if (delay == DELAY_RESYNC)
+		if (preflight.verdict == VERDICT_STOP)
+			return preflight_conclude(&preflight, stdout);
+		if (preflight.verdict == VERDICT_SYNC)
 			end = deadline_now() + options.limit;
-		if (delay == DELAY_SPLIT_BRAIN || deadline_now() > end)
+		if (deadline_now() > end)
 			return cli_error(
 				0, "relevo status has details", "nothing was moved: %s", reason);
 		if (!*reported)
 			cli_print_line(stdout,
 				"Services move once the cluster has settled and their replicas are in sync. Until then Ctrl-C changes nothing.");
-		if (strcmp(reason, reported) != 0)
+		if (strncmp(reason, reported, sizeof(reported) - 1) != 0)
 			cli_print_line(stdout, "Waiting: %s", reason);
-		memcpy(reported, reason, sizeof(reported));
+		snprintf(reported, sizeof(reported), "%s", reason);
+		arena_release(mark);
 		poll(NULL, 0, POLL_MS);
 	}
 	return code;
@@ -500,19 +475,18 @@ static enum exit_code check_outcome(const struct move *move, const struct servic
 
 /* A live migration needs both replicas of each DRBD resource, and a VM that is not degraded. */
 static void describe_migration_risk(
-	const struct cluster_state *state, const struct service_move *live, FILE *to)
+	const struct move *move, const struct service_move *live, FILE *to)
 {
-	int node = cluster_node_number(state, live->home);
-	char reason[REASON_MAX] = "it is degraded";
+	const struct cluster_state *state = &move->query.cluster;
+	int number = cluster_service_number(state, live->top);
+	struct preflight source = { 0 };
 
-	for (int i = 0; i < state->services && node >= 0; i++) {
-		const struct cluster_service *service = &state->service[i];
-
-		if (strcmp(service->name, live->top) == 0 &&
-			(find_service_delay(state, service, node, reason) ||
-				node_set_any(service->degraded)))
-			cli_print_line(to, "    or it stops and starts, because %s", reason);
-	}
+	if (number < 0 || cluster_node_number(state, live->home) < 0)
+		return;
+	preflight_check_move(&move->problems, &state->service[number], live->home, &source);
+	if (preflight_blocks(&source) || node_set_any(state->service[number].degraded))
+		cli_print_line(to, "    or it stops and starts, because %s",
+			preflight_blocks(&source) ? source.reason : "it is degraded");
 }
 
 static void describe_moves(const struct move *move, const struct service_moves *services, FILE *to)
@@ -525,7 +499,7 @@ static void describe_moves(const struct move *move, const struct service_moves *
 		else if (service->change != MOVE_PARTLY)
 			move_describe(service, to);
 		if (service->change == MOVE_LIVE)
-			describe_migration_risk(&move->query.cluster, service, to);
+			describe_migration_risk(move, service, to);
 	}
 }
 
@@ -556,9 +530,12 @@ static enum exit_code make_plan(struct move *move)
 	if (code == EXIT_OK)
 		code = migration_targets_check(&after, final_cib, false);
 	if (code == EXIT_OK) {
+		struct preflight preflight = check_targets(move);
+
 		describe_moves(move, &move->predicted, to);
 		describe_moves(move, &after, to);
 		relocate_plan_migrations(&move->run, &move->predicted, cib, to);
+		preflight_print_warnings(&preflight, to);
 	}
 	if (to)
 		fclose(to);
@@ -665,7 +642,6 @@ static enum exit_code run_move(char *const operands[], const struct deadline *de
 	service_moves_free(&move.record.services);
 	service_moves_free(&move.predicted);
 	cluster_query_free(&move.query);
-	free(move.target);
 	free(move.description);
 	return resumption_exit_code(&resumption, code);
 }

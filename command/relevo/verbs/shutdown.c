@@ -27,9 +27,9 @@
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/cluster_tools.h"
-#include "cluster/replica_state.h"
 #include "cluster/votes.h"
 #include "guest/xml_edit.h"
+#include "health/preflight.h"
 #include "ocf/param.h"
 #include "remote/plan.h"
 #include "remote/plan_cluster.h"
@@ -88,7 +88,7 @@ struct shutdown {
 	struct votes votes;   /* Corosync's members, which it knows even if Pacemaker hangs */
 	xmlDoc *cib;          /* NULL if Pacemaker does not answer */
 	struct words reboots; /* the members that --reboot names */
-	struct words warnings;
+	struct preflight preflight;
 	struct plan plan;
 };
 
@@ -320,50 +320,31 @@ static enum exit_code find_reboots(struct shutdown *shutdown)
 	return EXIT_OK;
 }
 
-static void check_mirror(struct words *warnings, const struct cluster_state *cluster, int mirror)
-{
-	const char *resource = cluster->mirror[mirror].resource;
-	node_set nodes = cluster_mirror_nodes(cluster, mirror);
-	int only = last_good_replica_undisputed(cluster, mirror);
-
-	for (int i = 0; i < cluster->nodes; i++) {
-		struct replica_state state = replica_state(cluster, mirror, i);
-
-		if (node_set_has(nodes, i) && state.blocks_failover)
-			words_add(warnings,
-				arena_printf("the replica of %s on %s is not in sync: it %s",
-					resource, cluster->node[i].name, state.problem));
-	}
-	if (only >= 0)
-		words_add(warnings, arena_printf("the only UpToDate replica of %s is on %s",
-					    resource, cluster->node[only].name));
-	else if (node_set_count(nodes) == 1)
-		words_add(warnings,
-			arena_printf("%s is up only on %s, so its other replica may be out of date",
-				resource, cluster->node[node_set_first(nodes)].name));
-}
-
 /* A failure is only a warning, and the query has a time limit, because a UPS cannot wait. */
 static void check_replicas(struct shutdown *shutdown)
 {
 	struct deadline whole = deadline_in(cli_options.timeout);
 	struct deadline deadline = deadline_slice(&whole, options.within / 10);
 	char why[REASON_MAX] = "Pacemaker does not answer";
+	struct words *warnings = &shutdown->preflight.warnings;
 	struct cluster_query query = { 0 };
 	int down = 0;
 
 	if (shutdown->cib &&
 		!cib_next_of_agent(xmlDocGetRootElement(shutdown->cib), mirror_agents, NULL))
 		return;
-	if (!shutdown->cib || cluster_query_state(&query, &deadline, why) < 0)
-		words_add(&shutdown->warnings,
-			arena_printf("the DRBD replicas were not checked: %s", why));
-	for (int i = 0; i < query.cluster.mirrors; i++) {
-		check_mirror(&shutdown->warnings, &query.cluster, i);
-		down += !node_set_any(cluster_mirror_nodes(&query.cluster, i));
+	if (!shutdown->cib || cluster_query_state(&query, &deadline, why) < 0) {
+		words_add(warnings, arena_printf("the DRBD replicas were not checked: %s", why));
+	} else {
+		struct preflight_problems problems = preflight_find_problems(&query);
+
+		preflight_check(
+			&problems, ACTION_SHUTDOWN, (const char *[]){ NULL }, &shutdown->preflight);
 	}
+	for (int i = 0; i < query.cluster.mirrors; i++)
+		down += !node_set_any(cluster_mirror_nodes(&query.cluster, i));
 	if (down)
-		words_add(&shutdown->warnings,
+		words_add(warnings,
 			arena_printf("DRBD resources that are not up were not checked: %d of %d",
 				down, query.cluster.mirrors));
 	cluster_query_free(&query);
@@ -374,22 +355,16 @@ static void check_members(struct shutdown *shutdown)
 	struct words missing = list_missing_hosts(shutdown);
 
 	for (int i = 0; i < missing.count; i++)
-		words_add(&shutdown->warnings,
+		words_add(&shutdown->preflight.warnings,
 			arena_printf(
 				"%s is not a member now, so it is not shut down, and the next start may wait for it",
 				missing.word[i]));
 }
 
-static void print_warnings(const struct shutdown *shutdown, FILE *to)
-{
-	for (int i = 0; i < shutdown->warnings.count; i++)
-		cli_print_line(to, "Warning: %s.", shutdown->warnings.word[i]);
-}
-
 static void describe_shutdown(const struct shutdown *shutdown, long guests_ms)
 {
 	if (plan_options.print) {
-		print_warnings(shutdown, stderr);
+		preflight_print_warnings(&shutdown->preflight, stderr);
 		return;
 	}
 	printf("All VMs stop, and have %ld s for that. Then DRBD and Pacemaker stop.\n",
@@ -397,8 +372,8 @@ static void describe_shutdown(const struct shutdown *shutdown, long guests_ms)
 	for (int i = 0; i < shutdown->votes.count; i++)
 		cli_print_line(stdout, "  %s %s", shutdown->votes.node[i].name,
 			reboots(shutdown, shutdown->votes.node[i].name) ? "reboots" : "powers off");
-	print_warnings(shutdown, stdout);
-	if (shutdown->warnings.count)
+	preflight_print_warnings(&shutdown->preflight, stdout);
+	if (shutdown->preflight.warnings.count)
 		puts("Switch all hosts on afterwards: a VM starts only with a replica that is known to be current.");
 	else
 		puts("Everything starts again when the hosts are switched on. A VM on DRBD waits for both of its hosts.");

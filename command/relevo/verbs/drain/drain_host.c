@@ -13,7 +13,6 @@
 #include <string.h>
 #include <time.h>
 
-#include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/host_name.h"
 #include "base/log.h"
@@ -27,6 +26,7 @@
 #include "cli/words.h"
 #include "cluster/allow_list.h"
 #include "cluster/capacity.h"
+#include "cluster/cluster_query.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/constraints.h"
 #include "cluster/drain_state.h"
@@ -34,7 +34,8 @@
 #include "cluster/memory_use.h"
 #include "cluster/resource_status.h"
 #include "cluster/scheduler.h"
-#include "relocate/health_checks.h"
+#include "health/preflight.h"
+#include "health/preflight_live.h"
 #include "relocate/migration_estimate.h"
 #include "relocate/migration_targets.h"
 #include "relocate/relocate.h"
@@ -237,69 +238,25 @@ static int remove_constraints(struct relocation *relocation)
 	return r;
 }
 
-/* True if the element describes a drained node, or a resource or event on one. */
-static bool is_on_drained_node(const struct relocation *relocation, const xmlNode *element)
-{
-	const xmlNode *node = xml_named(element, "resource") ? xml_child(element, "node") : element;
-
-	if (xml_named(element, "current_dc")) /* it also holds the quorum state */
-		return false;
-	return is_drained_node(relocation, xml_get(node, "name")) ||
-	       is_drained_node(relocation, xml_get(node, "node")) ||
-	       is_drained_node(relocation, xml_get(node, "target"));
-}
-
-/* The only node attribute that still counts is the one that marks the last UpToDate replica. */
-static bool is_ignorable_attribute(const xmlNode *element)
-{
-	const char *end = strrchr(xml_get(element, "name"), '-');
-
-	return xml_named(element, "nvpair") && (!end || strcmp(end, "-copy") != 0);
-}
-
-/* Removes the state that concerns only the drained nodes, because a faulty host may be drained. */
-static void strip_drained_nodes(const struct relocation *relocation, xmlNode *element, bool inside)
-{
-	for (xmlNode *child = xml_child(element, NULL), *next; child; child = next) {
-		next = xml_next(child, NULL);
-		if (is_on_drained_node(relocation, child) ||
-			(inside && is_ignorable_attribute(child))) {
-			xmlUnlinkNode(child);
-			xmlFreeNode(child);
-		} else {
-			strip_drained_nodes(relocation, child,
-				inside || is_drained_node(relocation, xml_get(child, "uname")));
-		}
-	}
-}
-
 /* Refuses if the other nodes are unhealthy, or a drained node has the last UpToDate replica. */
-static enum exit_code check_health(const struct relocation *relocation, const xmlDoc *monitor)
+static enum exit_code check_health(
+	const struct relocation *relocation, const struct cluster_query *query)
 {
-	struct health_problems problems = { .count = 0 };
 	const xmlNode *other = drain_next_constraint(relocation->cib, NULL);
-	auto_free char *conf = corosync_conf_load();
-	xmlDoc *monitor_copy, *cib;
-	int ignored;
+	struct preflight_problems problems = preflight_find_problems(query);
+	struct preflight preflight = { 0 };
 
 	if (other && !is_drained_node(relocation, xml_get(other, "node")))
 		return cli_error(0, "relevo drain --end moves its services back",
 			"not now: '%s' is drained", xml_get(other, "node"));
-	monitor_copy = xmlCopyDoc((xmlDoc *)monitor, 1);
-	cib = xmlCopyDoc((xmlDoc *)relocation->cib, 1);
-	strip_drained_nodes(relocation, xmlDocGetRootElement(monitor_copy), false);
-	strip_drained_nodes(relocation, xml_child(xmlDocGetRootElement(cib), "status"), false);
-	ignored = health_ignore_other_zones(monitor_copy, cib, relocation->constraints.nodes);
-	health_check(monitor_copy, cib, &problems);
-	xmlFreeDoc(monitor_copy);
-	xmlFreeDoc(cib);
-	/* An offline node is reported above unless it is ignored; a quorum device is no node. */
-	if (ignored || (conf && corosync_conf_has_qdevice(conf)))
-		health_check_quorum(relocation->cib, relocation->constraints.nodes,
-			relocation->timeout_ms, &problems);
 	if (timed_constraints_expiry(relocation->cib) > time(NULL))
 		return cli_error(0, NULL, RELOCATE_BUSY);
-	return problems.count ? health_refuse(&problems) : EXIT_OK;
+	preflight_check(&problems, ACTION_DRAIN, relocation->constraints.nodes, &preflight);
+	/* An offline node is an obstacle unless it is ignored; a quorum device is no node. */
+	if (preflight.has_ignored_node ||
+		(query->corosync_conf && corosync_conf_has_qdevice(query->corosync_conf)))
+		preflight_query_quorum(relocation->cib, relocation->constraints.nodes, &preflight);
+	return preflight_conclude(&preflight, stdout);
 }
 
 /* Asks the scheduler what would happen with the constraints that `add` adds. */
@@ -715,14 +672,14 @@ static enum exit_code end_drain(struct relocation *relocation, enum drain_action
 	return *relocation->record->problem ? EXIT_PROBLEM : EXIT_OK;
 }
 
-static enum exit_code run_action(struct relocation *relocation, const xmlDoc *monitor,
+static enum exit_code run_action(struct relocation *relocation, const struct cluster_query *query,
 	enum drain_action action, bool is_resumed)
 {
 	enum exit_code code = relocate_choose_site(relocation);
 
 	if (code != EXIT_OK || action >= DRAIN_END)
 		return code == EXIT_OK ? end_drain(relocation, action) : code;
-	code = check_health(relocation, monitor);
+	code = check_health(relocation, query);
 	return code == EXIT_OK ? drain_nodes(relocation, action, is_resumed) : code;
 }
 
@@ -738,24 +695,23 @@ static enum exit_code query_and_run(
 		.timeout_ms = cli_options.timeout,
 		.output = stdout,
 	};
-	xmlDoc *cib = NULL, *monitor = NULL, *reply = NULL;
+	struct cluster_query query;
+	xmlDoc *reply = NULL;
 	char why[REASON_MAX];
 	enum exit_code code;
 	int r;
 
 	record = (struct relocation_record){ .what = "drain", .name = marker->name };
-	if ((r = cluster_read(CLUSTER_CIB, &deadline, &cib, why)) < 0 ||
-		(r = cluster_read(CLUSTER_MONITOR, &deadline, &monitor, why)) < 0 ||
+	if ((r = cluster_query_state(&query, &deadline, why)) < 0 ||
 		(r = scheduler_ask(NULL, NULL, &deadline, &reply, why)) < 0) {
 		code = cli_error(0, cluster_hint(r), "%s", why);
 	} else {
-		relocation.cib = cib;
+		relocation.cib = query.cluster.cib->doc;
 		service_moves_begin(reply, &record.services);
-		code = run_action(&relocation, monitor, action, is_resumed);
+		code = run_action(&relocation, &query, action, is_resumed);
 		service_moves_free(&record.services);
 	}
-	xmlFreeDoc(monitor);
-	xmlFreeDoc(cib);
+	cluster_query_free(&query);
 	return code;
 }
 

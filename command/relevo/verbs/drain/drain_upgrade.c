@@ -32,7 +32,8 @@
 #include "cluster/drain_state.h"
 #include "cluster/history.h"
 #include "cluster/node_status.h"
-#include "relocate/health_checks.h"
+#include "health/preflight.h"
+#include "health/preflight_live.h"
 #include "relocate/relocate.h"
 #include "remote/plan.h"
 #include "remote/plan_cluster.h"
@@ -395,29 +396,30 @@ static enum exit_code select_hosts(struct upgrade *upgrade)
 }
 
 /* Checks that the other nodes keep quorum without this node; without a name, for each node. */
-static void find_quorum_problems(const char *name, struct health_problems *ret)
+static struct preflight query_quorum(const char *name)
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
+	struct preflight preflight = { 0 };
+	char why[REASON_MAX];
 	xmlDoc *cib = NULL;
 
-	*ret = (struct health_problems){ .count = 0 };
-	if (cluster_read(CLUSTER_CIB, &deadline, &cib, ret->lines[0]) < 0)
-		ret->count = 1;
+	if (cluster_read(CLUSTER_CIB, &deadline, &cib, why) < 0)
+		preflight_stop(&preflight, "%s", why);
 	else
 		cib_each_node (node, xmlDocGetRootElement(cib))
 			if (!name || xml_is(node, "uname", name))
-				health_check_quorum(cib,
+				preflight_query_quorum(cib,
 					(const char *[]){ xml_get(node, "uname"), NULL },
-					cli_options.timeout, ret);
+					&preflight);
 	xmlFreeDoc(cib);
+	return preflight;
 }
 
 static enum exit_code check_quorum(const char *name)
 {
-	struct health_problems problems;
+	struct preflight preflight = query_quorum(name);
 
-	find_quorum_problems(name, &problems);
-	return problems.count ? health_refuse(&problems) : EXIT_OK;
+	return preflight_conclude(&preflight, stdout);
 }
 
 static void describe_host(const struct host *host)
@@ -667,11 +669,11 @@ static enum exit_code install_packages(const struct upgrade *upgrade, const stru
 static enum exit_code await_qnetd(const struct host *host)
 {
 	long long end = deadline_now() + drain_options.limit;
-	struct health_problems problems;
 
 	do {
-		find_quorum_problems(NULL, &problems);
-		if (!problems.count)
+		struct preflight preflight = query_quorum(NULL);
+
+		if (!preflight_blocks(&preflight))
 			return EXIT_OK;
 		poll(NULL, 0, PAUSE_MS);
 	} while (deadline_now() < end);

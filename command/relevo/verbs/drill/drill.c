@@ -24,12 +24,14 @@
 #include "cli/prompt.h"
 #include "cli/subcommand.h"
 #include "cluster/allow_list.h"
+#include "cluster/cluster_query.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/drain_state.h"
 #include "cluster/node_status.h"
 #include "cluster/scheduler.h"
+#include "health/preflight.h"
+#include "health/preflight_live.h"
 #include "ocf/param.h"
-#include "relocate/health_checks.h"
 #include "relocate/migration_targets.h"
 #include "relocate/probe.h"
 #include "relocate/relocate.h"
@@ -247,14 +249,19 @@ static enum exit_code predict_moves(struct relocation *relocation)
 }
 
 /* Refuses if the cluster is unhealthy or busy, or if the affected nodes cannot be fenced safely. */
-static enum exit_code check_health(const struct relocation *relocation, const xmlDoc *monitor)
+static enum exit_code check_health(
+	const struct relocation *relocation, const struct cluster_query *query)
 {
-	struct health_problems problems = { .count = 0 };
+	const char *const target[] = { relocation->record->name, NULL };
+	bool loses_node = relocation->fence_target || relocation->fault;
+	const char *const *nodes = loses_node ? target : relocation->constraints.nodes;
 	const xmlNode *drained = drain_next_constraint(relocation->cib, NULL);
-	const char *self = relocation->record->from;
+	struct preflight_problems problems = preflight_find_problems(query);
+	struct preflight preflight = { 0 };
 
-	health_check(monitor, relocation->cib, &problems);
-	if (!problems.count && !scheduler_is_idle(relocation->record->services.document))
+	preflight_check(&problems, ACTION_DRILL, nodes, &preflight);
+	if (!preflight_blocks(&preflight) &&
+		!scheduler_is_idle(relocation->record->services.document))
 		return cli_error(
 			0, "crm_resource --wait waits for that", "not now: the cluster is busy");
 	if (timed_constraints_expiry(relocation->cib) > time(NULL))
@@ -262,18 +269,13 @@ static enum exit_code check_health(const struct relocation *relocation, const xm
 	if (drained)
 		return cli_error(0, "relevo drain --end moves its services back",
 			"not now: '%s' is drained", xml_get(drained, "node"));
-	if (relocation->fence_target || relocation->fault)
-		health_check_quorum(relocation->cib,
-			(const char *[]){ relocation->record->name, NULL }, relocation->timeout_ms,
-			&problems);
+	if (loses_node)
+		preflight_query_quorum(relocation->cib, nodes, &preflight);
 	/* The drills of the watchdog need no fence device. */
-	if (relocation->fence_target && !relocation->fault)
-		health_check_fencing(monitor, relocation->cib, self, relocation->fence_target,
-			relocation->timeout_ms, &problems);
-	for (int i = 0; relocation->constraints.nodes[i] && !relocation->fault; i++)
-		health_check_fencing(monitor, relocation->cib, self,
-			relocation->constraints.nodes[i], relocation->timeout_ms, &problems);
-	return problems.count ? health_refuse(&problems) : EXIT_OK;
+	for (int i = 0; nodes[i] && !relocation->fault; i++)
+		preflight_query_fence_devices(
+			&query->cluster, relocation->record->from, nodes[i], &preflight);
+	return preflight_conclude(&preflight, relocation->output);
 }
 
 /* Reads the cluster, and finds out what the drill would do to it. */
@@ -281,23 +283,22 @@ static enum exit_code prepare_drill(struct relocation *relocation, const struct 
 	const struct deadline *deadline)
 {
 	struct relocation_record *record = relocation->record;
-	xmlDoc *cib = NULL, *monitor = NULL, *reply = NULL;
+	static struct cluster_query query;
+	xmlDoc *reply = NULL;
 	char why[REASON_MAX];
 	enum exit_code code;
 	int r;
 
-	if ((r = cluster_read(CLUSTER_CIB, deadline, &cib, why)) < 0 ||
-		(r = cluster_read(CLUSTER_MONITOR, deadline, &monitor, why)) < 0 ||
+	if ((r = cluster_query_run(&query, deadline, why)) < 0 ||
 		(r = scheduler_ask(NULL, NULL, deadline, &reply, why)) < 0)
 		return cli_error(0, cluster_hint(r), "%s", why);
-	relocation->cib = cib;
+	relocation->cib = query.cluster.cib->doc;
 	service_moves_begin(reply, &record->services);
 	cluster_own_name(record->from, deadline);
 	relocation->fault = kind->fault;
 	code = kind->choose(relocation);
 	if (code == EXIT_OK)
-		code = check_health(relocation, monitor);
-	xmlFreeDoc(monitor);
+		code = check_health(relocation, &query);
 	return code == EXIT_OK ? predict_moves(relocation) : code;
 }
 

@@ -132,7 +132,7 @@ static void count_problem(void *data, const struct problem *problem)
 	const struct tally *tally = data;
 	int node = cluster_node_number(tally->cluster, problem->about);
 
-	if (strcmp(problem->kind, NOTIFIER_PROBLEM) == 0 && node >= 0 &&
+	if (problem->code == PROBLEM_NOTIFIER && node >= 0 &&
 		!notifier_of_node(tally->cluster, node).is_stalled)
 		return;
 	tally->health->problems++;

@@ -4,13 +4,13 @@
  * problem until a cleanup or the resource's failure-timeout, and afterwards if no recovery
  * followed.
  */
-#ifndef RELEVO_STATUS_MIGRATIONS_H
-#define RELEVO_STATUS_MIGRATIONS_H
+#ifndef RELEVO_FAILED_MIGRATIONS_H
+#define RELEVO_FAILED_MIGRATIONS_H
 
 #include <stdio.h>
 
 #include "cluster/cluster_state.h"
-#include "report/problem_finder.h"
+#include "health/problem.h"
 
 void find_failed_migrations(struct finder *finder, long long now);
 

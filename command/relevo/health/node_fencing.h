@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Whether each node could be fenced if it failed now: as a problem, and in JSON. Pure. */
-#ifndef RELEVO_STATUS_FENCING_H
-#define RELEVO_STATUS_FENCING_H
+#ifndef RELEVO_NODE_FENCING_H
+#define RELEVO_NODE_FENCING_H
 
 #include <jansson.h>
 #include <stdio.h>
 
 #include "cluster/cluster_query.h"
-#include "report/problem_finder.h"
+#include "health/problem.h"
 
 void fencing_find_problems(struct finder *finder);
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* status_fencing: presents the answers of fence_forecast() for the failure of a single node. */
-#include "report/status_fencing.h"
+/* node_fencing: presents the answers of fence_forecast() for the failure of a single node. */
+#include "health/node_fencing.h"
 
 #include "base/json.h"
 #include "base/xml.h"
@@ -64,7 +64,7 @@ static void find_late_resets(struct finder *finder)
 		set_advice(finder,
 			"Upgrade relevo on that node if it is older, and run this there.",
 			"systemctl", "restart", "relevo-tiebreak", NULL);
-		report_problem(finder, node->name,
+		report_problem(finder, PROBLEM_LATE_RESET, about_node(finder, node->name),
 			"runs no current relevo-tiebreak: after a cut between two nodes, its services can run twice");
 	}
 	right = cluster_timeouts(
@@ -73,7 +73,7 @@ static void find_late_resets(struct finder *finder)
 	if (!wait_s)
 		return;
 	set_advice(finder, "This shows how to lengthen the wait.", "relevo", "doctor", NULL);
-	report_problem(finder, "",
+	report_problem(finder, PROBLEM_LATE_RESET, about_cluster(),
 		"%s is %ld s, and an excluded node can need %ld s to reset itself: its services can run twice",
 		cib_fencing_option(cluster->cib, CIB_FENCING_WATCHDOG_TIMEOUT), wait_s,
 		right.wait_s);
@@ -115,7 +115,8 @@ void fencing_find_problems(struct finder *finder)
 		set_advice(finder,
 			"The cluster cannot recover safely from a failure of this node. This shows how to fix its fencing.",
 			"relevo", "doctor", NULL);
-		report_problem(finder, node->name, "cannot be fenced: %s", answer.reason);
+		report_problem(finder, PROBLEM_UNFENCEABLE, about_node(finder, node->name),
+			"cannot be fenced: %s", answer.reason);
 	}
 	find_late_resets(finder);
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* status_migrations: a failed migration has no "last_failure" record. */
-#include "report/status_migrations.h"
+/* failed_migrations: a failed migration has no "last_failure" record. */
+#include "health/failed_migrations.h"
 
 #include <libxml/tree.h>
 #include <stdbool.h>
@@ -14,7 +14,7 @@
 #include "cli/message.h"
 #include "cluster/cluster_state.h"
 #include "cluster/history.h"
-#include "report/problem_finder.h"
+#include "health/problem.h"
 
 #define FAILURE_FORMAT "a live migration failed on %s at %s, which forces a restart%s%s"
 
@@ -80,7 +80,8 @@ static void find_ignored_failures(struct finder *finder, long long now)
 
 			set_advice(finder, "This checks where it runs, and restarts its monitor.",
 				"crm_resource", "--refresh", "--resource", id, NULL);
-			report_problem(finder, id,
+			report_problem(finder, PROBLEM_MIGRATION_FAILED,
+				about_resource_on(id, node_set_of(i)),
 				"not monitored since a live migration failed on %s at %s, and may run on %s (crm_resource --refresh --resource %s)",
 				cluster->node[i].name, problem_time(read_end(one), when),
 				xml_get(one, "migrate_target"), id);
@@ -102,8 +103,10 @@ void find_failed_migrations(struct finder *finder, long long now)
 				"The system log of that node shows why. This clears the failure.",
 				"crm_resource", "--cleanup", "--resource", id, "--node",
 				cluster->node[i].name, NULL);
-			report_problem(finder, id, FAILURE_FORMAT, cluster->node[i].name,
-				problem_time(read_end(one), when), *reason ? ": " : "", reason);
+			report_problem(finder, PROBLEM_MIGRATION_FAILED,
+				about_resource_on(id, node_set_of(i)), FAILURE_FORMAT,
+				cluster->node[i].name, problem_time(read_end(one), when),
+				*reason ? ": " : "", reason);
 		}
 	find_ignored_failures(finder, now);
 }
