@@ -72,6 +72,19 @@ restic_has_ended() {
 	[ -z "$(find /run/relevo -name 'guest.xml')" ]
 }
 
+@test "a locked repository is reported with restic's remedy, also if restic says it in JSON" {
+	start_with_data 1M
+	cat >bin/restic <<-'END'
+		#!/bin/sh
+		[ "$1" = backup ] || exec echo {}
+		printf '%s\n' '{"message_type":"exit_error","code":11,"message":"unable to create lock in backend: repository is already locked exclusively by PID 7 on b\nlock was created at 02:00"}' >&2
+		exit 11
+	END
+	chmod +x bin/restic
+	run -1 relevo backup guest "$TO"
+	[[ $output == *'restic: repository is already locked exclusively by PID 7 on b; restic unlock'* ]] || fail "$output"
+}
+
 # bats test_tags=night
 @test "after 1 % of a disk has changed, a backup adds at most 5 %, and writes no large file" {
 	start_with_data 500M

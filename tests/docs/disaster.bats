@@ -25,7 +25,7 @@ build_cluster() {
 }
 
 from_manual() { # BEGINNING
-	grep "^$1.*sftp:nas" "$TESTS/../docs/backup.md" | sed 's|nas:/srv|c:/var/log|; s/^relevo.*/& --timeout=60s/' | grep .
+	grep "^$1.*sftp:nas" "$TESTS/../docs/backup.md" | sed 's|nas:/srv|c:/var/log|; s/ &&$//; s/^relevo.*/& --timeout=60s/' | grep .
 }
 
 @test "the VMs of both hosts are backed up into one repository" {
@@ -36,7 +36,7 @@ from_manual() { # BEGINNING
 		stamp_of $guest >"$STATE/stamp-$guest"
 		on a "xmllint --xpath 'concat(//uuid, //mac/@address)' /etc/relevo/$guest.xml" >"$STATE/identity-$guest"
 	done
-	for command in 'restic init' 'relevo backup' 'restic unlock' 'restic check' 'restic forget'; do
+	for command in 'restic init' 'restic unlock' 'relevo backup' 'restic check' 'restic forget'; do
 		command=$(from_manual "$command")
 		on a "$command"
 	done

@@ -8,6 +8,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <jansson.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -19,6 +20,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/json.h"
 #include "cli/arena.h"
 
 #define OUTPUT_MAX    16384
@@ -95,20 +97,33 @@ static bool reap(struct stream_child *child)
 	return status == 0;
 }
 
-/* restic prints its retries before its verdict. */
-static void find_reason(
-	const struct stream_child *child, const char *fallback, char why[REASON_MAX])
+/* With --json, restic 0.18 prints its error as an object. */
+static const char *find_error_text(const char *output)
 {
+	const char *line = strstr(output, "{\"message_type\":\"exit_error\"");
+	json_auto_t *error = line ? json_loads(line, JSON_DISABLE_EOF_CHECK, NULL) : NULL;
+
+	return error ? arena_printf("%s", json_member(error, "message")) : output;
+}
+
+/* restic prints its retries before its verdict, and names `unlock` some lines after it. */
+static void find_reason(struct stream_child *child, const char *fallback, char why[REASON_MAX])
+{
+	const char *text = find_error_text(child->output);
 	const char *ssh = strstr(child->output, "subprocess ssh: ");
-	const char *fatal = strstr(child->output, "Fatal: ");
-	const char *line =
-		fatal ? fatal + strlen("Fatal: ") : child->output + strspn(child->output, "\n");
+	const char *fatal = strstr(text, "Fatal: ");
+	const char *locked = strstr(text, "repository is already locked");
+	const char *line = fatal ? fatal + strlen("Fatal: ") : text + strspn(text, "\n");
 
 	if (strstr(child->output, "unable to start the sftp session") && ssh)
 		line = ssh + strlen("subprocess ");
+	if (locked)
+		line = locked;
 	if (!*line)
 		line = fallback;
-	snprintf(why, REASON_MAX, "%s: %.*s", child->program, (int)strcspn(line, "\n"), line);
+	child->met_lock = locked;
+	snprintf(why, REASON_MAX, "%s: %.*s%s", child->program, (int)strcspn(line, "\n"), line,
+		locked ? "; restic unlock removes a stale lock" : "");
 }
 
 int stream_child_finish(struct stream_child *child, char why[REASON_MAX])

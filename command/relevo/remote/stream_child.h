@@ -19,6 +19,7 @@ struct stream_child {
 	int fd;             /* its standard input if it reads, and otherwise its standard output */
 	int messages;       /* a file with everything else that it prints */
 	const char *output; /* the end of that file, once the child has exited */
+	bool met_lock;      /* restic has failed because the repository is locked */
 };
 
 /* These return 0, or -errno and the reason. */

@@ -152,3 +152,10 @@ int restore_restic_verify(const struct guest_xml *guest, char why[REASON_MAX])
 		r = restore_restic_write(guest, i, -1, false, why);
 	return r;
 }
+
+const char *restore_restic_hint(void)
+{
+	return source.restic.met_lock
+		       ? "otherwise wait until that restic command has finished"
+		       : "restic check --read-data finds damage, and --id=ID chooses another backup";
+}

@@ -25,4 +25,7 @@ int restore_restic_begin(char why[REASON_MAX]);
 int restore_restic_write(
 	const struct guest_xml *guest, int number, int fd, bool is_new, char why[REASON_MAX]);
 
+/* What to do after restore_restic_verify() has failed. */
+const char *restore_restic_hint(void);
+
 #endif
