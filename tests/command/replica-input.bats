@@ -79,7 +79,7 @@ allowed() { # RESOURCE
 	has "$(cat said)" "both replicas will be at the site 'north'"
 	has "$(cat plan)" "relevo_check_same_volumes /dev/vg/r0 '' /dev/vg/r0.md ''"$'\n'"lvchange --quiet --addtag $TAG"
 	# shellcheck disable=SC2053 # a pattern
-	[[ $(cat plan) == *"/dev/vg/r0 $TAG --size 1073741824b"*"--addtag $TAG /dev/vg/r0 /dev/vg/r0.md"*\
+	[[ $(cat plan) == '# on kvm-01'*$'\nrelevo_replica_check_readable '*'# on kvm-03'*"/dev/vg/r0 $TAG --size 1073741824b"*"--addtag $TAG /dev/vg/r0 /dev/vg/r0.md"*\
 'relevo_drbd_check_primary_in_sync r0'*web.allows.kvm-01*'relevo_drbd_await_alone r0'*'create-md --force r0'*\
 m0.allows.kvm-03*'relevo_replica_await_resync r0'*'check_in_sync r0'*web.allows.kvm-03*'check_in_sync r0'*\
 '# on kvm-02'*"relevo_remove_tagged_volumes $TAG"*"relevo_finish_volumes $TAG"* ]] || fail "$(cat plan)"
@@ -126,6 +126,30 @@ m0.allows.kvm-03*'relevo_replica_await_resync r0'*'check_in_sync r0'*web.allows.
 	sed -i 's/r0.md/&[0]/' kvm-02/r0.res
 	resource r1 1 7789 2 3 | sed 's/r1.md/r0.md[1]/' >kvm-02/r1.res
 	refused "'/dev/vg/r0.md' on 'kvm-02' is not an LVM volume that only 'web' uses" "${MOVE[@]}"
+}
+
+record() { # RESULT: as relevo verify has left it
+	CIB_file=$WORK/cib.xml /usr/sbin/crm_resource --quiet --resource m0.p --meta --set-parameter relevo-last-verify \
+		--parameter-value "1 1700000000 $1"
+}
+
+@test "no command gives up a replica while the remaining one is known to be damaged" {
+	web_runs
+	stand_in vgs 'case $* in *pv_name*) ;; *) for group in vg new; do echo "$group|$group-$(uname -n)|4398046511104|4194304"; done ;; esac'
+	record 'different 4'
+	for command in "${MOVE[*]}" 'change web vda@new' 'remove web --keep-disk' 'snapshot web'; do
+		# shellcheck disable=SC2086 # several words
+		refused 'its replicas differ' $command
+	done
+	record 'unreadable 0 kvm-01'
+	refused "read error on 'kvm-01'" "${MOVE[@]}"
+	refused "read error on 'kvm-01'" change web vda@new
+
+	# The replica with the read error may be given up. Each source is read before its resync.
+	record 'unreadable 0 kvm-02'
+	plan change web vda@new
+	[ "$(awk '/^# on / { host = $3 } /^relevo_(replica_check_readable|drbd_switch_disk) / { print host, $1 }' plan | xargs)" = \
+		'kvm-01 relevo_replica_check_readable kvm-02 relevo_drbd_switch_disk kvm-02 relevo_replica_check_readable kvm-01 relevo_drbd_switch_disk' ]
 }
 
 # bats test_tags=night

@@ -126,6 +126,26 @@ overwrites() { # RUN-ON TARGET SOURCE
 	gave_up 'c r0 invalidate'
 }
 
+@test "a repair needs its VM's lock, and deletes the snapshot that has the damage" {
+	make_cluster
+	damage r0/b.0
+	record 'different 4'
+	mkdir -p /run/relevo
+	# shellcheck disable=SC2086 # a list of words
+	run -2 flock /run/relevo/plan-web@b relevo verify web --overwrite=b $OPTIONS
+	output_has "changing 'web'"
+	stand_in lvs "case \$* in *lv_path*) cat $WORK/volumes-\$(uname -n) ;; esac"
+	stand_in lvremove "echo \$(uname -n) \$2 >>$WORK/given-up"
+	stand_in sync :
+	echo '/dev/vg/r0-0|vg|1048576|||' | tee volumes-a >volumes-b
+	echo '/dev/vg/r0-0.snap-1|vg|1048576|relevo:snapshot=1234|r0-0|' >>volumes-b
+	run -2 verify --overwrite=b
+	output_has 'no other host has a complete one'
+	cp volumes-b volumes-a
+	verify --overwrite=b
+	gave_up 'b /dev/vg/r0-0.snap-1' 'b r0 invalidate'
+}
+
 interrupt_repair() {
 	make_cluster 2
 	damage r0/a.0

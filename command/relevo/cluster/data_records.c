@@ -75,6 +75,15 @@ struct verify_record verify_record_read(const xmlNode *primitive)
 	return (struct verify_record){ .result = VERIFY_NEVER, .host = "" };
 }
 
+struct verify_record verify_record_of_resource(const xmlNode *cib, const char *resource)
+{
+	cib_each_primitive (primitive, cib)
+		if (cib_kind(primitive) == KIND_MIRROR &&
+			strcmp(cib_parameter(primitive, "drbd_resource"), resource) == 0)
+			return verify_record_read(primitive);
+	return (struct verify_record){ .result = VERIFY_NEVER, .host = "" };
+}
+
 struct verify_record verify_record_of_service(
 	const struct cluster_state *cluster, const struct cluster_service *service)
 {

@@ -32,6 +32,9 @@ const char *verify_result_name(enum verify_result result);
 
 struct verify_record verify_record_read(const xmlNode *primitive);
 
+/* The same by DRBD's name for the resource. `cib` may be NULL. */
+struct verify_record verify_record_of_resource(const xmlNode *cib, const char *resource);
+
 /* The worst result and the oldest time of a service's DRBD resources. */
 struct verify_record verify_record_of_service(
 	const struct cluster_state *cluster, const struct cluster_service *service);

@@ -118,6 +118,60 @@ bool drbd_read_host_state(const struct host_facts *facts, const char *resource, 
 	return true;
 }
 
+const struct drbd *drbd_host_state(const struct host_facts *facts, const char *resource)
+{
+	struct drbd *state = arena_alloc(sizeof(*state));
+
+	return facts && drbd_read_host_state(facts, resource, state) ? state : NULL;
+}
+
+const struct drbd_peer *drbd_host_peer(
+	const struct host_facts *facts, const char *resource, const struct host_facts *other)
+{
+	const struct drbd *state = drbd_host_state(facts, resource);
+
+	return state ? drbd_find_peer(state, other->name) : NULL;
+}
+
+static const char *find_host_problem(const struct host_facts *facts, const char *resource)
+{
+	const xmlNode *host = drbd_config_own_host(drbd_config_find(facts->drbd, resource), facts);
+	const struct drbd *state = drbd_host_state(facts, resource);
+
+	if (!xml_child(host, "volume"))
+		return NULL;
+	if (!state)
+		return drbd_has_too_many_volumes(facts, resource) ? "has too many volumes"
+								  : "is not up";
+	if (!drbd_is_connected(state))
+		return "is not connected";
+	xml_each (volume, host, "volume")
+		if (*xml_text(xml_child(volume, "disk")) == '/' && state->disk != DRBD_UPTODATE)
+			return arena_printf("is %s", drbd_disk_name(state->disk));
+	return NULL;
+}
+
+const char *drbd_find_problem(const struct host_facts facts[], int count, const char *resource)
+{
+	for (int i = 0; i < count; i++) {
+		const char *problem = find_host_problem(&facts[i], resource);
+
+		if (problem)
+			return arena_printf("%s on '%s'", problem, facts[i].host);
+	}
+	return NULL;
+}
+
+const char *drbd_config_file(const xmlNode *resource, int *ret_line)
+{
+	const char *place = xml_get(resource, "conf-file-line");
+	size_t length = strcspn(place, ":");
+
+	if (ret_line)
+		*ret_line = place[length] ? (int)strtol(place + length + 1, NULL, 10) : 1;
+	return arena_printf("%.*s", (int)length, place);
+}
+
 const char *drbd_volume_resource(const xmlNode *volume)
 {
 	return xml_get(volume->parent->parent, "name");

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* DRBD's configuration as `drbdadm dump-xml` prints it. A NULL configuration is empty. Pure. */
+/* DRBD's configuration as `drbdadm dump-xml` prints it. A NULL configuration is empty. */
 #ifndef RELEVO_DRBD_CONFIG_H
 #define RELEVO_DRBD_CONFIG_H
 
@@ -37,6 +37,22 @@ bool drbd_has_too_many_volumes(const struct host_facts *facts, const char *resou
  * and the rest describes only the first DRBD_VOLUMES.
  */
 bool drbd_read_host_state(const struct host_facts *facts, const char *resource, struct drbd *ret);
+
+/* The same in the arena; NULL if the resource is not up there, or `facts` is NULL. */
+const struct drbd *drbd_host_state(const struct host_facts *facts, const char *resource);
+
+/* What a host knows of its connection to another host, or NULL. */
+const struct drbd_peer *drbd_host_peer(
+	const struct host_facts *facts, const char *resource, const struct host_facts *other);
+
+/*
+ * Why a resource is not connected and UpToDate on those of the hosts that have it in their
+ * configuration, such as "is not up on 'b'"; or NULL.
+ */
+const char *drbd_find_problem(const struct host_facts facts[], int count, const char *resource);
+
+/* The file that has a <resource>. `ret_line`, unless NULL, gets the line of its opening brace. */
+const char *drbd_config_file(const xmlNode *resource, int *ret_line);
 
 /* True if `path` names the DRBD device of this <volume>, or `minor` (-1: unknown) is its minor. */
 bool drbd_volume_is_device(const xmlNode *volume, const char *path, int minor);

@@ -22,16 +22,15 @@
 #include "remote/shell.h"
 #include "remote/ssh.h"
 
-/* The file of a resource, and the range of its lines for sed: "5,17". */
-static const char *find_lines(const xmlNode *resource, char ret_file[256])
+/* The lines from a resource up to the next one in its file, as a range for sed: "5,17". */
+static const char *format_range(const xmlNode *resource)
 {
-	int first = 1, last = 0, line;
-	char file[256];
+	int first, last = 0, line;
+	const char *file = drbd_config_file(resource, &first);
 
-	sscanf(xml_get(resource, "conf-file-line"), "%255[^:]:%d", ret_file, &first);
 	xml_each (other, resource->parent, "resource")
-		if (sscanf(xml_get(other, "conf-file-line"), "%255[^:]:%d", file, &line) == 2 &&
-			strcmp(file, ret_file) == 0 && line > first && (!last || line <= last))
+		if (strcmp(drbd_config_file(other, &line), file) == 0 && line > first &&
+			(!last || line <= last))
 			last = line - 1;
 	return last ? arena_printf("%d,%d", first, last) : arena_printf("%d,$", first);
 }
@@ -53,8 +52,9 @@ struct commands drbd_replace_peer(
 	 */
 	const char *secret =
 		host && xml_is(peer, "name", DRBD_VACANT_HOST) ? "keep-secret" : "new-secret";
-	char file[256] = "", old[256];
-	const char *lines = find_lines(peer->parent, file);
+	const char *file = drbd_config_file(peer->parent, NULL),
+		   *lines = format_range(peer->parent);
+	char old[256];
 	struct commands commands;
 
 	xml_copy_text(old, sizeof(old), endpoint);

@@ -10,6 +10,7 @@
 #include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/message.h"
+#include "guest/drbd_config.h"
 #include "guest/guest_groups.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_steps.h"
@@ -243,7 +244,8 @@ static enum exit_code check_drbd_version(const struct guest *guest, const struct
 enum exit_code drbd_grow(struct disk_change *change, const struct grown_disk *grown)
 {
 	const struct guest_disk *disk = grown->disk;
-	const char *problem = guest_mirror_problem(change->guest, disk->mirror), *tag = grown->tag;
+	const char *problem =
+		drbd_find_problem(change->guest->facts, change->guest->count, disk->mirror);
 	long long target = grown->target;
 	struct growth growths[PLAN_HOSTS];
 	enum exit_code code;
@@ -258,7 +260,7 @@ enum exit_code drbd_grow(struct disk_change *change, const struct grown_disk *gr
 		code = find_growths(change->guest, disk, target, growths, &count);
 	if (code != EXIT_OK)
 		return code;
-	plan_volumes(change, growths, count, tag, guest_disk_size(change->guest, disk));
-	plan_mirror(change, disk, target, growths, count, tag);
+	plan_volumes(change, growths, count, grown->tag, guest_disk_size(change->guest, disk));
+	plan_mirror(change, disk, target, growths, count, grown->tag);
 	return EXIT_OK;
 }

@@ -21,6 +21,7 @@
 #include "remote/host_facts.h"
 #include "remote/shell.h"
 #include "remote/volume.h"
+#include "storage/replica_proof.h"
 #include "storage/storage_proof.h"
 
 static bool is_shared(const struct guest *guest, int host, const struct host_volume *volume)
@@ -148,7 +149,7 @@ static bool risks_good_replica(const struct guest *guest, bool keep, const char 
 		const struct drbd_replica *replica = &guest->replica[i];
 		const struct host_volume *volume =
 			host_find_volume(replica->host, replica->backing);
-		struct drbd state;
+		const struct drbd *state;
 		bool is_kept;
 
 		if (!volume || strcmp(replica->mirror, mirror) != 0)
@@ -156,8 +157,9 @@ static bool risks_good_replica(const struct guest *guest, bool keep, const char 
 		is_kept = guest_keeps_volume(
 			guest, keep, (int)(replica->host - guest->facts), volume);
 		deletes |= !is_kept;
-		if (drbd_read_host_state(replica->host, mirror, &state))
-			is_doubtful |= !is_kept || state.disk != DRBD_UPTODATE;
+		state = drbd_host_state(replica->host, mirror);
+		if (state)
+			is_doubtful |= !is_kept || state->disk != DRBD_UPTODATE;
 	}
 	return deletes && is_doubtful;
 }
@@ -171,17 +173,22 @@ static bool needs_sync(const struct guest *guest, bool keep, const char *mirror)
 	return keep && (!is_resumed_keep(guest) || risks_good_replica(guest, keep, mirror));
 }
 
-static const char *find_degraded_mirror(
-	const struct guest *guest, bool keep, const char **ret_problem)
+/* The hosts whose replica of a resource stays with --keep-disk, "a" or "a b". */
+static const char *list_keeping_hosts(const struct guest *guest, const char *mirror)
 {
-	for (int i = 0; i < guest->mirrors; i++) {
-		if (!needs_sync(guest, keep, guest->mirror[i]))
-			continue;
-		*ret_problem = guest_mirror_problem(guest, guest->mirror[i]);
-		if (*ret_problem)
-			return guest->mirror[i];
+	struct words hosts = { 0 };
+
+	for (int i = 0; i < guest->replicas; i++) {
+		const struct drbd_replica *replica = &guest->replica[i];
+		const struct host_volume *volume =
+			host_find_volume(replica->host, replica->backing);
+
+		if (strcmp(replica->mirror, mirror) == 0 && *replica->backing &&
+			(!volume || guest_keeps_volume(guest, true,
+					    (int)(replica->host - guest->facts), volume)))
+			words_add(&hosts, replica->host->host);
 	}
-	return NULL;
+	return hosts.count ? words_join(&hosts, " ") : guest->all;
 }
 
 /* A replica may have failed while the user was asked. */
@@ -231,8 +238,6 @@ static enum exit_code check_groups(const struct guest *guest, bool keep, int hos
 
 enum exit_code drbd_removal_check(struct plan *plan, const struct guest *guest, bool keep)
 {
-	const char *problem = NULL, *degraded = find_degraded_mirror(guest, keep, &problem);
-
 	for (int i = 0; i < guest->count; i++) {
 		if (guest->mirrors && !guest->facts[i].drbd)
 			return cli_error(0, "see drbdadm dump-xml there",
@@ -244,10 +249,13 @@ enum exit_code drbd_removal_check(struct plan *plan, const struct guest *guest, 
 	for (int i = 0; i < guest->mirrors; i++)
 		if (drbd_check_removable(guest, guest->mirror[i]) != EXIT_OK)
 			return EXIT_REFUSED;
-	if (degraded)
-		return cli_error(0, "try again when it is up and UpToDate on all sites",
-			"'%s' stays: cannot decide which replica to keep, because DRBD resource '%s' %s",
-			guest->name, degraded, problem);
+	for (int i = 0; i < guest->mirrors; i++) {
+		struct replica_request request = replica_request_for(guest, REPLICA_KEEP,
+			guest->mirror[i], list_keeping_hosts(guest, guest->mirror[i]));
+
+		if (needs_sync(guest, keep, guest->mirror[i]) && !replica_prove(plan, &request))
+			return EXIT_REFUSED;
+	}
 	plan_sync_check(plan, guest, keep);
 	return EXIT_OK;
 }

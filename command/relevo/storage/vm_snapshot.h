@@ -10,6 +10,7 @@
 #include <stdbool.h>
 
 #include "cli/message.h"
+#include "cluster/data_records.h"
 #include "guest/guest.h"
 
 #define SNAPSHOT_DIRECTORY "/var/lib/relevo-snapshots"
@@ -18,7 +19,10 @@
 struct snapshot_part {
 	const char *name; /* the target, "vda"; NULL for the store */
 	const char *device;
-	const char *mirror;                           /* its DRBD resource, or NULL */
+	const char *mirror;  /* its DRBD resource, or NULL */
+	const char *written; /* the DRBD resource or else the device, whose writes are counted */
+	const char *source;  /* this host's snapshot volume, once vm_snapshot_find_sources() has
+				proven it */
 	const struct host_volume *origin[PLAN_HOSTS]; /* NULL where it is not on LVM */
 };
 
@@ -32,6 +36,16 @@ enum exit_code vm_snapshot_check_guest(const struct guest *guest);
 
 /* Lists the parts that the VM has now. Refuses if another VM uses one. */
 enum exit_code vm_snapshot_find_parts(const struct guest *guest, struct snapshot_parts *ret);
+
+/* Refuses a part whose storage cannot have a snapshot now, or whose replicas are not equal. */
+enum exit_code vm_snapshot_check_part(const struct guest *guest, const struct snapshot_part *part);
+
+/*
+ * For a rollback: sets the `source` of each part that is in the snapshot on the VM's host number
+ * `host`. Refuses if that snapshot is incomplete, or may have a damaged replica's data.
+ */
+enum exit_code vm_snapshot_find_sources(const struct guest *guest, int host,
+	struct snapshot_record record, struct snapshot_parts *parts);
 
 /* "disk vda" or "firmware store" */
 const char *vm_snapshot_title(const struct snapshot_part *part);

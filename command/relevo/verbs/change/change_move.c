@@ -25,6 +25,7 @@
 #include "remote/plan.h"
 #include "remote/shell.h"
 #include "remote/volume.h"
+#include "storage/replica_proof.h"
 #include "storage/storage_proof.h"
 #include "verbs/change/change_context.h"
 
@@ -135,7 +136,8 @@ static void plan_new_volume(
  * volumes are removed. Each step can be repeated.
  */
 static void plan_replica(struct change *change, const struct change_request *request,
-	const struct drbd_replica *replica, const struct volume_move moves[2], const char *tag)
+	const struct drbd_replica *replica, const struct volume_move moves[2], const char *tag,
+	const struct replica_proof *proof)
 {
 	struct plan *plan = &change->plan;
 	const char *host = replica->host->host,
@@ -154,8 +156,8 @@ static void plan_replica(struct change *change, const struct change_request *req
 		words_add(&replacements, moves[i].path);
 		words_add(&old_volumes, moves[i].old->path);
 	}
-	step = plan_add_step(plan, host, "relevo_drbd_switch_disk %s %s %s %p", volume,
-		replica->file, disk, &replacements);
+	step = plan_add_commands(
+		plan, host, replica_switch_disk(proof, replica, disk, &replacements));
 	step->done = moves[1].old ? shell_command("relevo_drbd_uses_disk %s %s %s", volume, disk,
 					    moves[1].path)
 				  : shell_command("relevo_drbd_uses_disk %s %s", volume, disk);
@@ -169,11 +171,45 @@ static void plan_replica(struct change *change, const struct change_request *req
 	shell_add(&step->run, "sync --data %s", disk);
 }
 
-/*
- * Plans the move of a replica if it needs one. Sets *unfinished if that resumes an interrupted run.
- */
+/* True if an interrupted run has tagged an old volume on this host. */
+static bool is_interrupted(const struct host_facts *facts, const char *tag)
+{
+	for (int i = 0; i < facts->volumes; i++)
+		if (strstr(facts->volume[i].tags, tag))
+			return true;
+	return false;
+}
+
+static bool is_replica_of(const struct drbd_replica *replica, const char *resource, int number)
+{
+	return strcmp(replica->mirror, resource) == 0 && replica->number == number &&
+	       *replica->backing;
+}
+
+/* Proves the replicas from which `replica` is resynchronized. `earlier` is for the previous one. */
+static const struct replica_proof *prove_sources(struct change *change,
+	const struct drbd_replica *replica, const char *tag, const struct replica_proof *earlier)
+{
+	const struct guest *guest = &change->guest;
+	enum replica_purpose purpose = REPLICA_MOVE_VOLUME;
+	struct replica_request request;
+	struct words sources = { 0 };
+
+	for (const struct drbd_replica *other = guest->replica;
+		other < guest->replica + guest->replicas; other++) {
+		if (is_interrupted(other->host, tag))
+			purpose = REPLICA_RESUME_VOLUME;
+		if (other != replica && is_replica_of(other, replica->mirror, replica->number))
+			words_add(&sources, other->host->host);
+	}
+	request = replica_request_for(guest, purpose, replica->mirror, words_join(&sources, " "));
+	request.earlier = earlier;
+	return replica_prove(&change->plan, &request);
+}
+
+/* Plans the move of a replica if it needs one, and then replaces the previous replica's proof. */
 static enum exit_code move_replica(struct change *change, const struct change_request *request,
-	const struct drbd_replica *replica, const char *tag, bool *unfinished)
+	const struct drbd_replica *replica, const char *tag, const struct replica_proof **proof)
 {
 	const struct host_volume *meta = host_find_volume(replica->host, replica->meta);
 	int host = (int)(replica->host - change->guest.facts);
@@ -190,9 +226,10 @@ static enum exit_code move_replica(struct change *change, const struct change_re
 			&change->guest, request, replica->host, replica->meta, tag, &moves[1]);
 	if (code != EXIT_OK || (!moves[0].old && !moves[1].old))
 		return code;
-	for (int i = 0; i < 2; i++)
-		*unfinished = *unfinished || (moves[i].old && strstr(moves[i].old->tags, tag));
-	plan_replica(change, request, replica, moves, tag);
+	*proof = prove_sources(change, replica, tag, *proof);
+	if (!*proof)
+		return EXIT_REFUSED;
+	plan_replica(change, request, replica, moves, tag, *proof);
 	return EXIT_OK;
 }
 
@@ -204,13 +241,12 @@ static enum turn find_turn(
 	const struct guest *guest, const struct drbd_replica *replica, const char *tag)
 {
 	const struct host_facts *facts = replica->host;
-	struct drbd drbd;
+	const struct drbd *state = drbd_host_state(facts, replica->mirror);
 
-	if (drbd_read_host_state(facts, replica->mirror, &drbd) && drbd.disk != DRBD_UPTODATE)
+	if (state && state->disk != DRBD_UPTODATE)
 		return TURN_STALE;
-	for (int i = 0; i < facts->volumes; i++)
-		if (strstr(facts->volume[i].tags, tag))
-			return TURN_INTERRUPTED;
+	if (is_interrupted(facts, tag))
+		return TURN_INTERRUPTED;
 	return host_name_equal(facts->host, guest->on) ? TURN_PRIMARY : TURN_SECONDARY;
 }
 
@@ -219,10 +255,9 @@ enum exit_code change_move(struct change *change, const struct change_request *r
 	const struct guest *guest = &change->guest;
 	const struct guest_disk *disk = guest_find_disk(guest, request->disk);
 	auto_free char *base_tag = guest_tag(guest->name);
-	const char *tag = arena_printf("%s.%s.moves", base_tag, request->disk), *problem;
-	const struct plan_step *before = change->plan.steps;
+	const char *tag = arena_printf("%s.%s.moves", base_tag, request->disk);
+	const struct replica_proof *proof = NULL;
 	enum exit_code code = EXIT_OK;
-	bool unfinished = false;
 
 	if (!disk || disk->place != GUEST_ON_MIRROR)
 		return cli_error(
@@ -230,21 +265,15 @@ enum exit_code change_move(struct change *change, const struct change_request *r
 	for (int i = 0; i < TURNS * guest->replicas && code == EXIT_OK; i++) {
 		const struct drbd_replica *replica = &guest->replica[i % guest->replicas];
 
-		if (strcmp(replica->mirror, disk->mirror) == 0 && replica->number == disk->number &&
-			*replica->backing &&
+		if (is_replica_of(replica, disk->mirror, disk->number) &&
 			(int)find_turn(guest, replica, tag) == i / guest->replicas)
-			code = move_replica(change, request, replica, tag, &unfinished);
+			code = move_replica(change, request, replica, tag, &proof);
 	}
 	if (code != EXIT_OK)
 		return code;
-	problem = guest_mirror_problem(guest, disk->mirror);
-	if (problem && !unfinished)
-		return cli_error(0, "try again when it is UpToDate on all sites",
-			"DRBD resource '%s' %s", disk->mirror, problem);
 	change_describe(change, disk->name,
-		change->plan.steps == before
-			? "is on %s already"
-			: "moves to %s now, one site after the other. During each resync, the other site has the only UpToDate replica.",
+		!proof ? "is on %s already"
+		       : "moves to %s now, one site after the other. During each resync, the other site has the only UpToDate replica.",
 		request->argument);
 	return EXIT_OK;
 }

@@ -28,6 +28,7 @@
 #include "remote/reply.h"
 #include "remote/shell.h"
 #include "storage/guest_reload.h"
+#include "storage/replica_proof.h"
 #include "storage/storage_proof.h"
 #include "verbs/change/change_replica_check.h"
 #include "verbs/change/change_replica_cib.h"
@@ -150,7 +151,6 @@ static void plan_detach(struct plan *plan, const struct replica_move *move)
 	shell_add(&step->run, "relevo_drbd_await_alone %p", &move->names);
 }
 
-/* New metadata makes the target Inconsistent, so DRBD copies everything, and in this direction. */
 static void plan_attach(struct plan *plan, const struct replica_move *move)
 {
 	const struct guest *guest = &move->guest;
@@ -175,7 +175,7 @@ static void plan_attach(struct plan *plan, const struct replica_move *move)
 	plan_add_commands(plan, kept, edit);
 	for (int i = 0; i < move->names.count; i++)
 		plan_copy(plan, guest, MOVE_KEPT, move->resource[i].file);
-	shell_add(&install, "drbdadm create-md --force %p", &move->names);
+	shell_append(&install, replica_create_metadata(move->proof));
 	plan_add_commands(plan, target, install);
 	plan_add_commands(plan, guest->self, replica_cib_allow(move, &move->clones))->title =
 		arena_printf("starting the replica on %s", target);
@@ -251,7 +251,7 @@ static void plan_removal(struct plan *plan, const struct replica_move *move, int
 		words_add(&files, seed);
 	if (files.count)
 		shell_add(&commands, "relevo_remove_local_files %p", &files);
-	shell_add(&commands, "relevo_remove_tagged_volumes %s", move->tag);
+	shell_append(&commands, replica_delete_volumes(move->proof, move->tag));
 	shell_add(&commands, "sync");
 	plan_add_commands(plan, guest->hosts[MOVE_TARGET], check_in_sync(move))->no_rollback = true;
 	step = plan_add_commands(plan, guest->hosts[host], commands);
@@ -330,21 +330,38 @@ static void warn(const struct replica_move *move, const xmlDoc *preview)
 		cli_report(guest->name, "warning: %s", capacity.lines.word[i]);
 }
 
+static enum exit_code prove_kept_replica(struct replica_move *move, struct plan *plan)
+{
+	static const enum replica_purpose purposes[] = { [MOVE_BEGINS] = REPLICA_MOVE_HOST,
+		[MOVE_DETACHED] = REPLICA_RESUME_HOST,
+		[MOVE_SYNCING] = REPLICA_FINISH_HOST,
+		[MOVE_ARRIVED] = REPLICA_FINISH_HOST };
+	const struct guest *guest = &move->guest;
+	struct replica_request request = replica_request_for(guest, purposes[move->phase],
+		words_join(&move->names, " "), guest->hosts[MOVE_KEPT]);
+
+	if (move->phase == MOVE_ARRIVED && guest->count == MOVE_OLD)
+		return EXIT_OK;
+	move->proof = replica_prove(plan, &request);
+	return move->proof ? EXIT_OK : EXIT_REFUSED;
+}
+
 static enum exit_code check_move(struct replica_move *move, struct plan *plan)
 {
 	enum exit_code code = replica_check_sources(move);
 	xmlDoc *preview;
 
+	if (code == EXIT_OK)
+		code = prove_kept_replica(move, plan);
 	if (code != EXIT_OK || move->phase == MOVE_ARRIVED)
 		return code;
 	code = replica_check_target(move, plan);
 	if (code != EXIT_OK)
 		return code;
-	preview = replica_cib_preview(move);
+	preview = arena_own_xml(replica_cib_preview(move));
 	code = replica_cib_check(move, preview);
 	if (code == EXIT_OK)
 		warn(move, preview);
-	xmlFreeDoc(preview);
 	return code;
 }
 

@@ -17,7 +17,6 @@
 #include "cli/arena.h"
 #include "cli/format.h"
 #include "cluster/node_status.h"
-#include "drbd/drbd.h"
 #include "guest/drbd_config.h"
 #include "guest/drbd_create.h"
 #include "guest/drbd_edit.h"
@@ -89,50 +88,6 @@ static enum exit_code check_files(const struct guest *guest)
 	return EXIT_OK;
 }
 
-/*
- * The kept replica has failed after the old one was stopped. New metadata on the kept host is safe
- * only if the target has received all writes.
- */
-static enum exit_code refuse_failed_disk(
-	const struct replica_move *move, const char *name, bool has_good_peer)
-{
-	const char *kept = move->guest.hosts[MOVE_KEPT];
-
-	if (has_good_peer)
-		return cli_error(0,
-			arena_printf(
-				"if the disk has failed, replace it, and run drbdadm create-md %s and drbdadm attach %s there; repeat this command after the resync",
-				name, name),
-			"DRBD resource '%s' is not UpToDate on '%s', but its connected replica is",
-			name, kept);
-	return cli_error(0,
-		arena_printf(
-			"repair the disk and run drbdadm attach %s there, without create-md; or return to the old replica, see 'If a disk fails during the move' in docs/drbd.md",
-			name),
-		"DRBD resource '%s' is not UpToDate on '%s', and has no connected replica that is",
-		name, kept);
-}
-
-static enum exit_code check_kept(const struct replica_move *move, const char *name)
-{
-	const struct host_facts *kept = &move->guest.facts[MOVE_KEPT];
-	struct drbd state;
-	bool is_up = drbd_read_host_state(kept, name, &state);
-	bool is_good = is_up && state.disk == DRBD_UPTODATE;
-
-	if (!is_good && move->phase != MOVE_BEGINS)
-		return refuse_failed_disk(move, name, is_up && drbd_good_peer(&state));
-	if (!is_good)
-		return cli_error(0, "drbdadm status shows why",
-			"DRBD resource '%s' is not UpToDate on '%s', whose replica would be the only one",
-			name, kept->host);
-	if (move->phase == MOVE_BEGINS && !drbd_good_peer(&state))
-		return cli_error(0, "try again when both replicas are UpToDate",
-			"DRBD resource '%s' on '%s' is not connected to an UpToDate replica", name,
-			kept->host);
-	return EXIT_OK;
-}
-
 /* A volume that the move may delete. */
 static enum exit_code check_removable(
 	const struct guest *guest, const struct host_facts *facts, const struct host_volume *volume)
@@ -181,8 +136,6 @@ enum exit_code replica_check_sources(const struct replica_move *move)
 	const struct guest *guest = &move->guest;
 	enum exit_code code = check_files(guest);
 
-	for (int i = 0; i < move->names.count && code == EXIT_OK && move->phase < MOVE_ARRIVED; i++)
-		code = check_kept(move, move->names.word[i]);
 	if (code == EXIT_OK && move->phase == MOVE_BEGINS)
 		code = check_old_replica(move);
 	for (int i = MOVE_OLD; i < guest->count; i++)
@@ -295,9 +248,7 @@ static enum exit_code check_numbers(
 	int port = (int)strtol(xml_get(xml_child(resource->peer, "address"), "port"), NULL, 10);
 
 	drbd_config_each (other, facts->drbd) {
-		const char *place = arena_printf("%s:", resource->file);
-		bool is_in_file =
-			strncmp(xml_get(other, "conf-file-line"), place, strlen(place)) == 0;
+		bool is_in_file = strcmp(drbd_config_file(other, NULL), resource->file) == 0;
 
 		if (other == present ? !is_in_file || !drbd_config_own_host(other, guest->facts)
 				     : is_in_file)

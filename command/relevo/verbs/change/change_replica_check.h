@@ -10,7 +10,7 @@
 /* Refuses storage and devices that would not follow the replica, or that others use. */
 enum exit_code replica_check_guest(const struct guest *guest);
 
-/* Refuses if the kept replica is not current, or the old volumes are not the VM's alone. */
+/* Refuses if DRBD's files or the old volumes are not the VM's alone. */
 enum exit_code replica_check_sources(const struct replica_move *move);
 
 /*

@@ -54,11 +54,10 @@ static enum exit_code read_resource(
 	struct moved_resource *ret, const struct host_facts *kept, const char *name)
 {
 	const xmlNode *config = drbd_config_find(kept->drbd, name);
-	const char *place = xml_get(config, "conf-file-line");
 	int count = 0;
 
 	*ret = (struct moved_resource){ .name = name,
-		.file = arena_printf("%.*s", (int)strcspn(place, ":"), place),
+		.file = drbd_config_file(config, NULL),
 		.own = drbd_config_own_host(config, kept) };
 	xml_each (section, config, "host") {
 		if (section != ret->own)

@@ -10,6 +10,7 @@
 #include "cli/words.h"
 #include "guest/guest.h"
 #include "remote/operation.h"
+#include "storage/replica_proof.h"
 
 /* Indexes into the hosts of a move. All from MOVE_OLD on lose what they have of the VM. */
 enum { MOVE_KEPT, MOVE_TARGET, MOVE_OLD };
@@ -43,6 +44,7 @@ struct replica_move {
 	struct moved_resource resource[GUEST_MIRRORS];
 	struct moved_volume volume[GUEST_REPLICAS];
 	int volumes;
+	const struct replica_proof *proof; /* NULL if nothing is left to give up */
 };
 
 /*

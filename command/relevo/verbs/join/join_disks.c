@@ -22,8 +22,8 @@
 #include "cli/format.h"
 #include "cli/message.h"
 #include "cli/words.h"
-#include "cluster/replica_state.h"
 #include "drbd/drbd.h"
+#include "guest/drbd_config.h"
 #include "guest/drbd_create.h"
 #include "guest/drbd_edit.h"
 #include "remote/host_facts.h"
@@ -32,6 +32,7 @@
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "remote/volume.h"
+#include "storage/replica_proof.h"
 #include "verbs/join/join_context.h"
 #include "verbs/join/join_hosts.h"
 
@@ -57,6 +58,8 @@ static struct {
 	const char *attached; /* with a disk on the joining host */
 	const char *stale;    /* not UpToDate on this host */
 
+	struct words renewed; /* the resources that get new disks on the joining host */
+	const struct replica_proof *proof;
 	struct commands assign_vacant; /* give the vacant replicas to the joining host */
 	const char *kept_disk; /* an unused disk of the joining host that has data, or NULL */
 } storage = { .shared = "", .attached = "", .stale = "" };
@@ -196,24 +199,21 @@ static enum exit_code find_disks(struct join *join, const xmlNode *resource)
 	return EXIT_OK;
 }
 
-/* The sync source must be verified. Otherwise the only current data may be on an old disk. */
-static enum exit_code check_sync_source(struct join *join, const char *name)
+/* This host's replicas are the sync sources. The steps that read them begin the plan. */
+static enum exit_code prove_sources(struct join *join)
 {
-	if (join->cib && unverified_is_published(xmlDocGetRootElement(join->cib), join->self, name))
-		return cli_error(0,
-			arena_printf(
-				"only if those are lost: start its VM, and run relevo recover --without=%s",
-				join->joining->name),
-			"nothing was done: DRBD resource '%s' is not known to be current here, newer data may be on disks of '%s'",
-			name, join->joining->name);
-	if (!has_name(storage.stale, name))
-		return EXIT_OK;
-	return cli_error(0,
-		arena_printf(
-			"look at drbdadm dstate %s; only if those are lost: drbdadm primary --force %s",
-			name, name),
-		"nothing was done: DRBD resource '%s' is not UpToDate here, the current data may be on disks of '%s'",
-		name, join->joining->name);
+	const struct replica_request request = { .purpose = REPLICA_JOIN,
+		.subject = join->joining->name,
+		.cib = join->cib ? xmlDocGetRootElement(join->cib) : NULL,
+		.resources = storage.renewed,
+		.kept = join->self,
+		.other = join->joining->name,
+		.facts = storage.facts,
+		.hosts = 2,
+		.stale = storage.stale };
+
+	storage.proof = replica_prove(&join->plan, &request);
+	return storage.proof ? EXIT_OK : EXIT_REFUSED;
 }
 
 /* Asks both hosts for the sizes and states of the disks, and the joining host for their content. */
@@ -298,12 +298,8 @@ static bool needs_new_disks(struct join *join, const char *name)
 /* True if the joining host's own DRBD configuration gives it a replica of this resource. */
 static bool is_configured_on_joining_host(const struct join *join, const char *name)
 {
-	const xmlDoc *config = storage.facts[1].drbd;
-
-	xml_each (resource, config ? xmlDocGetRootElement(config) : NULL, "resource")
-		if (xml_is(resource, "name", name))
-			return find_host_section(resource, join->joining->uname);
-	return false;
+	return find_host_section(
+		drbd_config_find(storage.facts[1].drbd, name), join->joining->uname);
 }
 
 /* Drops the disks that stay as they are from the list. */
@@ -319,6 +315,8 @@ static void drop_intact_disks(struct join *join)
 			continue;
 		join->lacks_files |= storage.disk[i].is_vacant ||
 				     !is_configured_on_joining_host(join, storage.disk[i].resource);
+		if (!words_contain(&storage.renewed, storage.disk[i].resource))
+			words_add(&storage.renewed, arena_printf("%s", storage.disk[i].resource));
 		storage.disk[count++] = storage.disk[i];
 	}
 	storage.count = count;
@@ -406,8 +404,8 @@ static enum exit_code check_mirrors(struct join *join, const xmlNode *config)
 		code = inspect_disks(join);
 	if (code == EXIT_OK)
 		drop_intact_disks(join);
-	for (int i = 0; i < storage.count && code == EXIT_OK; i++)
-		code = check_sync_source(join, storage.disk[i].resource);
+	if (code == EXIT_OK)
+		code = prove_sources(join);
 	for (int i = 0; i < storage.count && code == EXIT_OK; i++)
 		code = check_disk(join, &storage.disk[i], needed);
 	return code;
@@ -440,14 +438,11 @@ enum exit_code join_check_disks(struct join *join)
 void join_describe_disks(const struct join *join)
 {
 	long long sum = 0;
-	int mirrors = 0;
+	int mirrors = storage.renewed.count;
 	char size[24];
 
-	for (int i = 0; i < storage.count; i++) {
+	for (int i = 0; i < storage.count; i++)
 		sum += storage.disk[i].size;
-		mirrors += i == 0 ||
-			   strcmp(storage.disk[i].resource, storage.disk[i - 1].resource) != 0;
-	}
 	if (mirrors)
 		printf("  %-8s %d DRBD resource%s (%s with metadata), synchronised from %s while the guests run\n",
 			join->joining->name, mirrors, mirrors == 1 ? "" : "s",
@@ -458,12 +453,11 @@ void join_describe_disks(const struct join *join)
 			join->joining->name, storage.kept_disk);
 }
 
-/* Creates the disks and DRBD's metadata on the joining host. Returns their resources. */
-static struct words plan_volumes(struct join *join)
+/* Creates the disks and DRBD's metadata on the joining host. */
+static void plan_volumes(struct join *join)
 {
 	struct plan_step *step =
 		plan_add_commands(&join->plan, join->joining->name, (struct commands){ 0 });
-	struct words resources = { 0 };
 
 	for (int i = 0; i < storage.count; i++) {
 		const struct backing_disk *disk = &storage.disk[i];
@@ -474,17 +468,14 @@ static struct words plan_volumes(struct join *join)
 			shell_add(&step->run,
 				"relevo_ensure_volume %s --wipesignatures y --size %lldb --name %s %s",
 				disk->path, disk->size, volume.name, volume.group);
-		if (!words_contain(&resources, disk->resource))
-			words_add(&resources, disk->resource);
 	}
 	shell_add(&step->run, "sync");
 	shell_add(&step->run, "modprobe drbd");
 	/* The surviving host keeps its metadata, which makes it the sync source. */
-	shell_add(&step->run, "drbdadm create-md --force %p", &resources);
+	shell_append(&step->run, replica_create_metadata(storage.proof));
 	step->title = arena_printf("creating empty replicas on %s", join->joining->name);
 	if (join->joining->is_new)
 		step->done = shell_command("relevo_runs_new_conf");
-	return resources;
 }
 
 /* This host's files are edited last, so that a repeated command still finds the vacant replicas. */
@@ -492,12 +483,11 @@ void join_plan_disks(struct join *join)
 {
 	struct plan *plan = &join->plan;
 	const char *host = join->joining->name;
-	struct words resources = { 0 };
 
 	if (storage.assign_vacant.text)
 		plan_add_commands(plan, host, storage.assign_vacant);
 	if (storage.count)
-		resources = plan_volumes(join);
+		plan_volumes(join);
 	if (storage.assign_vacant.text)
 		plan_add_commands(plan, join->self, storage.assign_vacant)->title =
 			arena_printf("adding the replicas on %s to DRBD's configuration", host);
@@ -505,8 +495,8 @@ void join_plan_disks(struct join *join)
 		plan_add_step(plan, join->self, "relevo_drbd_adjust_vacant %p",
 			words_split(storage.shared));
 	/* A host that is in the cluster has already tried to start the resources without disks. */
-	if (resources.count && !join->joining->is_new) {
-		plan_add_step(plan, host, "relevo_drbd_adjust %p", &resources);
+	if (storage.count && !join->joining->is_new) {
+		plan_add_step(plan, host, "relevo_drbd_adjust %p", &storage.renewed);
 		plan_add_step(plan, join->self, "crm_resource --cleanup --node %s", host);
 	}
 }

@@ -14,16 +14,16 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
+#include "cli/words.h"
 #include "cluster/cluster_state.h"
 #include "cluster/replica_state.h"
-#include "drbd/replica_checksums.h"
 #include "guest/xml_edit.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
+#include "storage/replica_proof.h"
 
 #define RECORD_VERSION "1 "
 #define BAN_PREFIX     "relevo-recover-"
-#define FULL_SPEED     (1LL << 40) /* bytes per second */
 
 /* Meta attributes of the service that was named, "1 HOST". */
 static const char *const record_names[] = {
@@ -129,9 +129,8 @@ static void add_ban(xmlNode *constraints, const struct scope *scope, const char 
 static const char *write_bans(const struct recovery *recovery)
 {
 	const struct scope *scope = &recovery->scope;
-	xmlDoc *document = xml_read("<constraints/>", strlen("<constraints/>"));
+	xmlDoc *document = arena_own_xml(xml_read("<constraints/>", strlen("<constraints/>")));
 	xmlNode *constraints = xmlDocGetRootElement(document);
-	const char *text;
 
 	for (int i = 0; i < scope->users; i++) {
 		const struct cluster_service *user = scope->user[i];
@@ -148,9 +147,7 @@ static const char *write_bans(const struct recovery *recovery)
 		if (clone->promotable) /* the schemas before 3.7 know only the old name */
 			add_ban(constraints, scope, clone->name, "Master", recovery->discarded);
 	}
-	text = arena_printf("%s\n", xml_dump(constraints, true));
-	xmlFreeDoc(document);
-	return text;
+	return arena_printf("%s\n", xml_dump(constraints, true));
 }
 
 static struct commands delete_bans(const struct scope *scope)
@@ -165,29 +162,48 @@ static struct commands delete_bans(const struct scope *scope)
 }
 
 /* DRBD heeds --discard-my-data only in a split brain, so any other replica is invalidated. */
-static bool is_copied_in_full(const struct scope *scope, int index)
+static const char *choose_extent(const struct scope *scope, int index)
 {
-	return !mirror_has_split_brain(scope->cluster, scope->mirror[index]);
+	return mirror_has_split_brain(scope->cluster, scope->mirror[index]) ? "changes" : "all";
 }
 
-/*
- * A read error during the resync would leave no usable replica. Reading can take long, so it comes
- * before anything is stopped.
- */
-static void plan_reading(struct recovery *recovery)
+static struct commands check_kept(const struct recovery *recovery)
 {
 	const struct scope *scope = &recovery->scope;
+	struct commands check = { 0 };
 
 	for (int i = 0; i < scope->mirrors; i++) {
-		const char *resource = scope_resource(scope, i);
-
-		if (recovery->discarded->replica[i].is_connected)
-			continue;
-		plan_add_step(&recovery->plan, recovery->kept->host,
-			"relevo_replica_check_readable %s %s %lld", CHECKSUM_HELPER, resource,
-			FULL_SPEED)
-			->title = arena_printf("reading %s", resource);
+		shell_add(&check, "relevo_replica_check_usable %s", scope_resource(scope, i));
+		if (!recovery->discarded->replica[i].is_connected)
+			shell_add(&check, "relevo_replica_check_drbd9_source %s %s",
+				scope_resource(scope, i), choose_extent(scope, i));
 	}
+	return check;
+}
+
+/* Reading can take long, so it comes before anything is stopped. */
+enum exit_code recovery_prove_kept(struct recovery *recovery)
+{
+	const struct scope *scope = &recovery->scope;
+	struct host_facts *facts = arena_alloc(2 * sizeof(*facts));
+	struct replica_request request = { .purpose = REPLICA_RECOVER,
+		.subject = recovery->plan.subject,
+		.cib = scope->cluster->cib,
+		.kept = recovery->kept->host,
+		.other = recovery->discarded->host,
+		.facts = facts,
+		.hosts = 2 };
+	struct plan_step *step =
+		plan_add_commands(&recovery->plan, recovery->kept->host, check_kept(recovery));
+
+	step->title = "checking the replicas";
+	step->no_rollback = recovery_find_record(scope, RECOVERY_DISCARDING);
+	for (int i = 0; i < 2; i++)
+		facts[i] = *recovery->sides[i].facts;
+	for (int i = 0; i < scope->mirrors; i++)
+		words_add(&request.resources, scope_resource(scope, i));
+	recovery->proof = replica_prove(&recovery->plan, &request);
+	return recovery->proof ? EXIT_OK : EXIT_REFUSED;
 }
 
 static void plan_stop(struct recovery *recovery)
@@ -223,27 +239,19 @@ void recovery_plan_discard(struct recovery *recovery)
 {
 	const struct scope *scope = &recovery->scope;
 	const struct side *kept = recovery->kept, *discarded = recovery->discarded;
-	struct commands check = { 0 }, discard = { 0 }, connect = { 0 };
+	struct commands discard = { 0 }, connect = { 0 };
 	struct plan *plan = &recovery->plan;
 
 	for (int i = 0; i < scope->mirrors; i++) {
-		const char *resource = scope_resource(scope, i);
-		const char *extent = is_copied_in_full(scope, i) ? "all" : "changes";
-
-		shell_add(&check, "relevo_replica_check_usable %s", resource);
-		if (!discarded->replica[i].is_connected)
-			shell_add(&check, "relevo_replica_check_drbd9_source %s %s", resource,
-				extent);
-		shell_add(&discard, "relevo_replica_discard %s %s %s", resource,
-			discarded->replica[i].connection, extent);
+		shell_append(&discard,
+			replica_discard(recovery->proof, i, discarded->replica[i].connection,
+				choose_extent(scope, i)));
 		shell_add(&connect, "relevo_replica_reconnect %s", kept->replica[i].connection);
 	}
-	plan_add_commands(plan, kept->host, check)->title = "checking the replicas";
-	plan_reading(recovery);
 	plan_stop(recovery);
-	plan->steps->no_rollback = recovery_find_record(scope, RECOVERY_DISCARDING);
 	/* The prompt and the stop can take minutes, in which a disk may have failed. */
-	plan_add_commands(plan, kept->host, check)->title = "checking the replicas again";
+	plan_add_commands(plan, kept->host, check_kept(recovery))->title =
+		"checking the replicas again";
 	plan_add_commands(
 		plan, plan->self, write_record(recovery, RECOVERY_DISCARDING, recovery->kept->host))
 		->no_rollback = true;

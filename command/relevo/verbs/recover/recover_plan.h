@@ -3,8 +3,10 @@
 #ifndef RELEVO_RECOVER_PLAN_H
 #define RELEVO_RECOVER_PLAN_H
 
+#include "cli/message.h"
 #include "cluster/cluster_state.h"
 #include "remote/plan.h"
+#include "storage/replica_proof.h"
 #include "verbs/recover/recover_scope.h"
 #include "verbs/recover/recover_sides.h"
 
@@ -20,6 +22,7 @@ struct recovery {
 	struct scope scope;
 	struct side sides[2];
 	const struct side *kept, *discarded;
+	const struct replica_proof *proof;
 	struct plan plan;
 };
 
@@ -34,6 +37,9 @@ bool recovery_has_ban(const struct scope *scope, int user, const char *kept);
 
 /* The host of a stored choice that no longer counts, because its ban was deleted; or NULL. */
 const char *recovery_find_abandoned(const struct scope *scope);
+
+/* Refuses replicas that cannot be kept, and adds the steps that check and read them. */
+enum exit_code recovery_prove_kept(struct recovery *recovery);
 
 /* Adds the steps up to the reconnection. */
 void recovery_plan_discard(struct recovery *recovery);

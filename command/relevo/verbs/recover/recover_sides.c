@@ -8,31 +8,31 @@
 #include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/message.h"
+#include "cli/words.h"
 #include "cluster/cluster_state.h"
 #include "cluster/resource_status.h"
 #include "drbd/drbd.h"
 #include "guest/drbd_config.h"
 #include "remote/host_facts.h"
 #include "remote/plan_cluster.h"
+#include "storage/replica_hosts.h"
 
 static enum exit_code read_replica(struct side_replica *ret, const struct host_facts *facts,
 	const struct host_facts *other, const char *resource)
 {
-	static struct drbd drbd;
-	const struct drbd_peer *peer = drbd_read_host_state(facts, resource, &drbd)
-					       ? drbd_find_peer(&drbd, other->name)
-					       : NULL;
+	const struct drbd *drbd = drbd_host_state(facts, resource);
+	const struct drbd_peer *peer = drbd ? drbd_find_peer(drbd, other->name) : NULL;
 	char connection[2 * DRBD_NAME_MAX];
 
 	if (!peer)
 		return cli_error(0, "relevo status shows why", "'%s' is not up on '%s'", resource,
 			facts->host);
 	*ret = (struct side_replica){
-		.disk = drbd.disk,
-		.is_primary = drbd.role == DRBD_PRIMARY,
+		.disk = drbd->disk,
+		.is_primary = drbd->role == DRBD_PRIMARY,
 		.is_connected = peer->connection == DRBD_CONNECTED,
 		.changed_kib = peer->out_of_sync,
-		.connection = arena_printf("%s", drbd_object(&drbd, peer, resource, connection)),
+		.connection = arena_printf("%s", drbd_object(drbd, peer, resource, connection)),
 	};
 	return EXIT_OK;
 }
@@ -41,21 +41,22 @@ static enum exit_code read_replica(struct side_replica *ret, const struct host_f
 static enum exit_code find_hosts(const struct host_facts *ret[2], const char *resource,
 	const struct host_facts facts[], int count)
 {
-	static struct drbd drbd;
 	int found = 0;
 
 	for (int i = 0; i < count; i++) {
+		const struct drbd *drbd = drbd_host_state(&facts[i], resource);
+
 		if (drbd_has_too_many_volumes(&facts[i], resource))
 			return cli_error(0, "resolve it with drbdadm; see docs/split-brain.md",
 				"cannot compare the replicas of '%s': it has more than %d volumes",
 				resource, DRBD_VOLUMES);
-		if (!drbd_read_host_state(&facts[i], resource, &drbd))
+		if (!drbd)
 			continue;
-		if (drbd.client && drbd.role == DRBD_PRIMARY)
+		if (drbd->client && drbd->role == DRBD_PRIMARY)
 			return cli_error(0, "stop what uses it there",
 				"'%s' is primary on '%s', which has no replica", resource,
 				facts[i].host);
-		if (!drbd.client && found++ < 2)
+		if (!drbd->client && found++ < 2)
 			ret[found - 1] = &facts[i];
 	}
 	if (found != 2)
@@ -77,6 +78,7 @@ static enum exit_code read_sides(
 			return EXIT_REFUSED;
 	for (int i = 0; i < 2; i++) {
 		ret[i] = (struct side){ .host = hosts[i]->host,
+			.facts = hosts[i],
 			.node = cluster_node_number(scope->cluster, hosts[i]->host),
 			.replica = arena_alloc((size_t)scope->mirrors * sizeof(*ret->replica)) };
 		for (int j = 0; j < scope->mirrors; j++)
@@ -90,24 +92,17 @@ static enum exit_code read_sides(
 enum exit_code sides_read(struct side ret[2], const struct scope *scope, const char *self)
 {
 	const struct cluster_state *cluster = scope->cluster;
-	struct host_facts *facts = arena_alloc((size_t)cluster->nodes * sizeof(*facts));
-	const char **hosts = arena_alloc((size_t)cluster->nodes * sizeof(*hosts));
+	const struct host_facts *facts;
+	const struct words *hosts;
 	node_set nodes = { 0 };
-	enum exit_code code;
-	int count = 0;
 
 	for (int i = 0; i < scope->mirrors; i++)
 		nodes = node_set_or(nodes, cluster_mirror_nodes(cluster, scope->mirror[i]));
 	if (plan_check_host_count(nodes) != EXIT_OK)
 		return EXIT_REFUSED;
-	for (int i = 0; i < cluster->nodes; i++)
-		if (node_set_has(nodes, i))
-			hosts[count++] = cluster->node[i].name;
-	code = host_facts_read(facts, self, hosts, count);
-	if (code == EXIT_OK)
-		code = read_sides(ret, scope, facts, count);
-	host_facts_free(facts, count);
-	return code;
+	hosts = words_split(plan_host_list(cluster, nodes));
+	facts = replica_hosts_query(self, hosts);
+	return facts ? read_sides(ret, scope, facts, hosts->count) : EXIT_REFUSED;
 }
 
 bool side_runs(const struct side *side, const struct cluster_service *service)

@@ -9,6 +9,7 @@
 #include "cli/message.h"
 #include "cluster/cluster_state.h"
 #include "drbd/drbd.h"
+#include "remote/host_facts.h"
 #include "verbs/recover/recover_scope.h"
 
 struct side_replica {
@@ -22,6 +23,7 @@ struct side_replica {
 struct side {
 	const char *host;
 	int node;
+	const struct host_facts *facts;
 	struct side_replica *replica; /* for each resource of the scope, in the arena */
 };
 

@@ -11,7 +11,6 @@
 #include "cli/message.h"
 #include "cluster/cluster_state.h"
 #include "cluster/replica_state.h"
-#include "drbd/drbd.h"
 #include "remote/operation.h"
 #include "remote/plan.h"
 #include "remote/plan_run.h"
@@ -63,20 +62,6 @@ static enum exit_code choose_side(struct recovery *recovery, const char *earlier
 	recovery->discarded = &sides[1 - index];
 	recovery->plan.hosts = arena_printf("%s %s", sides[index].host, sides[1 - index].host);
 	recovery->plan.confirm = sides[index].host;
-	return EXIT_OK;
-}
-
-static enum exit_code check_kept_replicas(const struct recovery *recovery)
-{
-	for (int i = 0; i < recovery->scope.mirrors; i++) {
-		enum drbd_disk disk = recovery->kept->replica[i].disk;
-
-		if (disk != DRBD_UPTODATE && disk != DRBD_CONSISTENT && disk != DRBD_OUTDATED)
-			return cli_error(0, "repair its disk, or keep the other host",
-				"the replica of '%s' on '%s' is %s, and cannot be kept",
-				scope_resource(&recovery->scope, i), recovery->kept->host,
-				drbd_disk_name(disk));
-	}
 	return EXIT_OK;
 }
 
@@ -160,7 +145,7 @@ static enum exit_code plan_discard(struct recovery *recovery, const char *keep)
 			recovery->scope.user[0]->name);
 	sides_print(recovery->sides, &recovery->scope, summary_stream());
 	if (choose_side(recovery, earlier, keep) != EXIT_OK ||
-		check_kept_replicas(recovery) != EXIT_OK ||
+		recovery_prove_kept(recovery) != EXIT_OK ||
 		check_earlier_choice(recovery, earlier) != EXIT_OK ||
 		check_other_users(recovery, earlier) != EXIT_OK)
 		return EXIT_REFUSED;

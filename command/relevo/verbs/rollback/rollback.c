@@ -84,22 +84,6 @@ static enum exit_code read_locked(
 	return code == EXIT_OK ? vm_snapshot_check_guest(guest) : code;
 }
 
-/* LVM proves whose snapshot a volume is, and the tag that it was made for this VM. */
-static const struct host_volume *find_source(
-	const struct rollback *rollback, const struct snapshot_part *part)
-{
-	const struct host_volume *origin = part->origin[rollback->host];
-	const struct host_volume *source =
-		origin ? host_find_volume(&rollback->guest.facts[rollback->host],
-				 vm_snapshot_volume(origin, rollback->record.time))
-		       : NULL;
-
-	return source && vm_snapshot_has_tag(&rollback->guest, source) &&
-			       strcmp(source->origin, basename(origin->path)) == 0
-		       ? source
-		       : NULL;
-}
-
 static enum exit_code find_snapshot(struct rollback *rollback)
 {
 	const struct guest *guest = &rollback->guest;
@@ -115,10 +99,11 @@ static enum exit_code find_snapshot(struct rollback *rollback)
 	if (rollback->host < 0)
 		return cli_error(0, arena_printf("run the command on %s", guest->hosts[0]),
 			"this host does not have the disks of '%s'", guest->name);
-	if (vm_snapshot_find_parts(guest, parts) != EXIT_OK)
+	if (vm_snapshot_find_parts(guest, parts) != EXIT_OK ||
+		vm_snapshot_find_sources(guest, rollback->host, rollback->record, parts) != EXIT_OK)
 		return EXIT_REFUSED;
 	for (int i = 0; i < parts->count; i++) {
-		bool is_saved = find_source(rollback, &parts->each[i]);
+		bool is_saved = parts->each[i].source;
 
 		if (parts->each[i].name)
 			words_add(is_saved ? &rollback->disks : &rollback->later_disks,
@@ -127,11 +112,7 @@ static enum exit_code find_snapshot(struct rollback *rollback)
 			parts->each[count++] = parts->each[i];
 	}
 	parts->count = count;
-	if (count && count == rollback->record.volumes)
-		return EXIT_OK;
-	return cli_error(0, "try its other host",
-		"this host has only %d of the %d volumes of the snapshot of '%s'", count,
-		rollback->record.volumes, guest->name);
+	return EXIT_OK;
 }
 
 static enum exit_code check_roles(const struct rollback *rollback)
@@ -168,15 +149,13 @@ static enum exit_code confirm(const struct rollback *rollback)
 static enum exit_code copy_part(
 	const struct rollback *rollback, const struct snapshot_part *part, int to)
 {
-	const char *source =
-		vm_snapshot_volume(part->origin[rollback->host], rollback->record.time);
 	struct disk_copy copy = { .label = arena_printf("%s: %s%s", rollback->guest.name,
 					  to < 0 ? "reading the snapshot of " : "",
 					  vm_snapshot_title(part)),
 		.to = to,
 		.size = disk_device_size(part->device),
 		.compares = to >= 0 };
-	auto_close int from = open(source, O_RDONLY | O_CLOEXEC);
+	auto_close int from = open(part->source, O_RDONLY | O_CLOEXEC);
 	int r = from < 0 ? -errno : 0;
 
 	copy.from = from;
@@ -185,8 +164,8 @@ static enum exit_code copy_part(
 	if (r == 0)
 		return EXIT_OK;
 	if (from < 0 || copy.has_read_error)
-		return cli_error(
-			-r, "try the VM's other host", "cannot read the snapshot '%s'", source);
+		return cli_error(-r, "try the VM's other host", "cannot read the snapshot '%s'",
+			part->source);
 	return cli_error(-r, NULL, "cannot write '%s'", part->device);
 }
 

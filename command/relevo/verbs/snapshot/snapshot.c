@@ -144,7 +144,7 @@ static void plan_volumes(struct plan *plan, const struct guest *guest,
 
 	for (const struct snapshot_part *part = parts->each; part < parts->each + parts->count;
 		part++) {
-		words_add(&counted, part->mirror ? part->mirror : part->device);
+		words_add(&counted, part->written);
 		for (int i = 0; i < guest->count; i++)
 			shell_add(&steps.run[i], "relevo_create_vm_snapshot %s %s %s %lld",
 				guest->uuid, part->origin[i]->path,

@@ -3,19 +3,15 @@
 #include "verbs/snapshot/snapshot_check.h"
 
 #include <string.h>
-#include <strings.h>
 
 #include "base/cleanup.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/format.h"
-#include "guest/drbd_config.h"
 #include "guest/guest_firmware.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
-
-#define BACKUP_HINT "relevo backup and relevo restore work there"
 
 /* Each chunk of 64 KiB needs 16 bytes of metadata, and the header and the ends need four chunks. */
 long long snapshot_full_size(const struct host_facts *facts, const struct host_volume *origin)
@@ -24,35 +20,6 @@ long long snapshot_full_size(const struct host_facts *facts, const struct host_v
 	long long extent = group && group->extent > 0 ? group->extent : 1;
 
 	return (origin->size + origin->size / 4096 + (256 << 10) + extent - 1) / extent * extent;
-}
-
-static enum exit_code check_part(const struct guest *guest, const struct snapshot_part *part)
-{
-	const char *refusal = arena_printf("'%s' cannot have a snapshot", guest->name);
-	const char *problem, *protocol;
-
-	for (int i = 0; i < guest->count; i++)
-		if (!part->origin[i])
-			return cli_error(0, BACKUP_HINT,
-				"%s: on %s, its %s ('%s') is not on an LVM volume", refusal,
-				guest->hosts[i], vm_snapshot_title(part), part->device);
-	if (!part->mirror)
-		return guest_has_private_disks(guest)
-			       ? EXIT_OK
-			       : cli_error(0, BACKUP_HINT,
-					 "%s: its %s is in the shared volume group '%s', where LVM snapshots are unsafe",
-					 refusal, vm_snapshot_title(part), part->origin[0]->group);
-	problem = guest_mirror_problem(guest, part->mirror);
-	if (problem)
-		return cli_error(0, "wait until its replicas are in sync",
-			"%s now: DRBD resource '%s' %s", refusal, part->mirror, problem);
-	protocol = drbd_config_option(
-		drbd_config_find(guest->facts->drbd, part->mirror), "net", "protocol");
-	if (*guest->on && *protocol && strcasecmp(protocol, "C") != 0)
-		return cli_error(0, "stop the VM first",
-			"%s while it runs: with protocol %s, the peer of '%s' may lag behind",
-			refusal, protocol, part->mirror);
-	return EXIT_OK;
 }
 
 /* The leftovers of an interrupted command are deleted first. */
@@ -138,7 +105,7 @@ enum exit_code snapshot_check(
 	enum exit_code code = EXIT_OK;
 
 	for (int i = 0; i < parts->count && code == EXIT_OK; i++)
-		code = check_part(guest, &parts->each[i]);
+		code = vm_snapshot_check_part(guest, &parts->each[i]);
 	if (code == EXIT_OK)
 		code = check_guest(guest);
 	for (int host = 0; host < guest->count && code == EXIT_OK; host++) {

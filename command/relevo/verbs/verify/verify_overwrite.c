@@ -11,28 +11,32 @@
 #include <string.h>
 
 #include "base/cleanup.h"
-#include "base/host_name.h"
+#include "base/xml.h"
+#include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/prompt.h"
-#include "cli/subcommand.h"
 #include "cli/words.h"
 #include "cluster/cluster_state.h"
-#include "cluster/data_records.h"
-#include "drbd/replica_checksums.h"
+#include "drbd/drbd.h"
+#include "guest/drbd_config.h"
 #include "remote/plan.h"
 #include "remote/plan_cluster.h"
 #include "remote/plan_run.h"
 #include "remote/shell.h"
-#include "remote/ssh.h"
+#include "storage/replica_hosts.h"
+#include "storage/replica_proof.h"
 
 /* The repair of one resource. */
 struct repair {
 	const struct verify *verify;
 	int mirror;
 	const char *resource;
-	const char *target;  /* the host whose replica is overwritten */
-	const char *sources; /* the other hosts, "b c" */
+	const char *target;             /* the host whose replica is overwritten */
+	const char *sources;            /* the other hosts, "b c" */
+	const struct words *hosts;      /* the target, and then the sources */
+	const struct host_facts *facts; /* of `hosts` */
+	const struct replica_proof *proof;
 };
 
 enum repair_result {
@@ -43,90 +47,85 @@ enum repair_result {
 	REPAIR_LOCKED,
 };
 
-static struct repair describe_repair(const struct verify *verify, int mirror, int node)
+static enum exit_code describe_repair(
+	struct repair *ret, const struct verify *verify, int mirror, int node)
 {
 	const struct cluster_state *cluster = &verify->query.cluster;
+	node_set nodes = cluster_mirror_nodes(cluster, mirror);
 
-	return (struct repair){ .verify = verify,
+	*ret = (struct repair){ .verify = verify,
 		.mirror = mirror,
 		.resource = cluster->mirror[mirror].resource,
 		.target = cluster->node[node].name,
-		.sources = plan_host_list(cluster,
-			node_set_minus(cluster_mirror_nodes(cluster, mirror), node_set_of(node))) };
+		.sources = plan_host_list(cluster, node_set_minus(nodes, node_set_of(node))) };
+	if (!node_set_has(nodes, node))
+		return cli_error(0, NULL, "'%s' is not up on '%s'", ret->resource, ret->target);
+	if (!*ret->sources)
+		return cli_error(0, "start the other host first", "'%s' is up only on '%s'",
+			ret->resource, ret->target);
+	ret->hosts = words_split(arena_printf("%s %s", ret->target, ret->sources));
+	ret->facts = replica_hosts_query(verify->self, ret->hosts);
+	return ret->facts ? EXIT_OK : EXIT_REFUSED;
 }
 
-static enum exit_code check_request(const struct verify *verify, int mirror, int node)
+static const struct replica_proof *prove_repair(
+	struct plan *plan, const struct repair *repair, bool is_compared)
 {
-	const struct cluster_state *cluster = &verify->query.cluster;
-	const struct cluster_drbd *drbd = &cluster->mirror[mirror];
-	const char *unreadable = verify_record_read(drbd->primitive).host;
+	const struct replica_request request = { .purpose = REPLICA_REPAIR,
+		.subject = repair->resource,
+		.cib = repair->verify->query.cluster.cib,
+		.resources = *words_split(repair->resource),
+		.kept = repair->sources,
+		.other = repair->target,
+		.facts = repair->facts,
+		.hosts = repair->hosts->count,
+		.rate = repair->verify->rate,
+		.is_compared = is_compared };
 
-	if (*unreadable && !host_name_equal(unreadable, cluster->node[node].name))
-		return cli_error(0,
-			arena_printf("relevo verify %s reads all replicas again", drbd->resource),
-			"'%s' could lose its last usable replica: the last verification had a read error on '%s'",
-			drbd->resource, unreadable);
-	if (!node_set_has(cluster_mirror_nodes(cluster, mirror), node))
-		return cli_error(0, NULL, "'%s' is not up on '%s'", drbd->resource,
-			cluster->node[node].name);
-	return EXIT_OK;
+	return replica_prove(plan, &request);
 }
 
 static void announce_repair(const struct repair *repair)
 {
-	const struct replicas replicas = { .resource = repair->resource,
-		.self = repair->verify->self };
-	const struct words *sources = words_split(repair->sources);
-	const char *role = replicas_role(&replicas, repair->target);
+	const char *role = replicas_role(repair->facts, repair->resource);
 	FILE *to = plan_options.print ? stderr : stdout;
 
 	cli_print_line(to,
 		"The replica of %s on %s (%s) is overwritten. It has no redundancy until that resync has finished.",
 		repair->resource, repair->target, role);
-	for (int i = 0; i < sources->count; i++)
+	for (int i = 1; i < repair->hosts->count; i++)
 		cli_print_line(to,
 			"  The replica on %s (%s) is read completely first, and is kept.",
-			sources->word[i], replicas_role(&replicas, sources->word[i]));
+			repair->hosts->word[i], replicas_role(&repair->facts[i], repair->resource));
+	if (replica_delete_snapshots(repair->proof).text)
+		cli_print_line(to,
+			"  Its snapshot on %s may have the same damage, and is deleted. relevo rollback still works on %s.",
+			repair->target, repair->sources);
 	if (strcmp(role, "primary") == 0)
 		cli_print_line(to,
 			"  Warning: %s is in use on %s. Where the replicas differ, its data changes while it is in use.",
 			repair->resource, repair->target);
 }
 
-/* Adds the step that waits for the resync, which `start` begins unless it is empty. */
-static void plan_resync(struct plan *plan, const struct repair *repair, struct commands start)
+/* The snapshots go first, because a finished resync leaves no sign of their damage. */
+static void plan_resync(struct plan *plan, const struct repair *repair, bool invalidates)
 {
-	struct plan_step *step = plan_add_commands(plan, repair->target, start);
+	struct plan_step *step =
+		plan_add_commands(plan, repair->target, replica_delete_snapshots(repair->proof));
 
+	if (invalidates)
+		shell_append(&step->run, replica_invalidate(repair->proof));
 	shell_add(&step->run, "relevo_replica_await_resync %s", repair->resource);
 	step->title = arena_printf("%s %s",
-		start.text ? "overwriting" : "waiting for the resync of", repair->resource);
+		invalidates ? "overwriting" : "waiting for the resync of", repair->resource);
 	step->no_rollback = step->shows_output = true;
-}
-
-static struct commands overwrite_command(const struct repair *repair)
-{
-	return shell_command("relevo_replica_overwrite %s", repair->resource);
-}
-
-/* A printed plan has no comparison, so it has a step that reads the sources. */
-static void print_repair(const struct repair *repair)
-{
-	struct plan plan = { 0 };
-
-	plan_add_step(&plan, repair->sources, "relevo_replica_check_readable %s %s %lld",
-		CHECKSUM_HELPER, repair->resource, repair->verify->rate);
-	plan_resync(&plan, repair, overwrite_command(repair));
-	plan_print(&plan, stdout);
 }
 
 static bool is_resyncing(const struct repair *repair)
 {
-	auto_free char *states = host_run(repair->verify->self, repair->target,
-		shell_command("relevo_drbd_disk_state %s", repair->resource), cli_options.timeout,
-		NULL);
+	const struct drbd *state = drbd_host_state(repair->facts, repair->resource);
 
-	return states && strstr(states, "Inconsistent");
+	return state && state->disk == DRBD_INCONSISTENT;
 }
 
 /* Reads the other replicas without the target. They must agree, because DRBD chooses the source. */
@@ -207,22 +206,40 @@ static enum repair_result compare_after_resync(const struct repair *repair)
 	return REPAIR_FAILED;
 }
 
-static enum repair_result run_repair(const struct repair *repair)
+/* If the VM has rewritten the damaged blocks, only the target's snapshot still has them. */
+static enum repair_result clean_equal_replica(struct plan *plan, const struct repair *repair)
+{
+	struct commands commands = replica_delete_snapshots(repair->proof);
+
+	if (!commands.text)
+		return REPAIR_EQUAL;
+	plan_add_commands(plan, repair->target, commands)->title =
+		arena_printf("deleting the snapshot of %s", repair->resource);
+	return plan_run(plan) == EXIT_OK ? REPAIR_EQUAL : REPAIR_ABORTED;
+}
+
+/* The hosts are queried again, because the prompt and earlier repairs may have taken hours. */
+static enum repair_result run_repair(struct repair *repair)
 {
 	struct plan plan = {
 		.subject = VERIFY_SUBJECT, .self = repair->verify->self, .hosts = repair->target
 	};
-	struct commands start = { 0 };
+	enum repair_result result = REPAIR_NEEDED;
 	enum exit_code code;
 
-	if (!is_resyncing(repair)) {
-		enum repair_result result = compare_before_resync(repair);
-
-		if (result != REPAIR_NEEDED)
-			return result;
-		start = overwrite_command(repair);
-	}
-	plan_resync(&plan, repair, start);
+	repair->facts = replica_hosts_query(plan.self, repair->hosts);
+	if (!repair->facts)
+		return REPAIR_FAILED;
+	if (!is_resyncing(repair))
+		result = compare_before_resync(repair);
+	if (result != REPAIR_NEEDED && result != REPAIR_EQUAL)
+		return result;
+	repair->proof = prove_repair(&plan, repair, true);
+	if (!repair->proof)
+		return REPAIR_FAILED;
+	if (result == REPAIR_EQUAL)
+		return clean_equal_replica(&plan, repair);
+	plan_resync(&plan, repair, !is_resyncing(repair));
 	plan.operation = verify_repair_operation(repair->verify, repair->mirror);
 	code = plan_run(&plan);
 	if (code == EXIT_OK)
@@ -230,8 +247,35 @@ static enum repair_result run_repair(const struct repair *repair)
 	return code == EXIT_REFUSED ? REPAIR_LOCKED : REPAIR_ABORTED;
 }
 
+static bool uses_chosen_resource(const struct verify *verify, const struct cluster_service *service)
+{
+	for (int i = 0; i < service->mirrors; i++)
+		if (verify->is_chosen[service->mirror[i]])
+			return true;
+	return false;
+}
+
+/* Keeps other commands from the VMs whose replicas are repaired, until this process ends. */
+static bool lock_users(const struct verify *verify)
+{
+	const struct cluster_state *cluster = &verify->query.cluster;
+	struct plan plan = { .self = verify->self,
+		.hosts = plan_host_list(cluster, verify->nodes) };
+
+	for (int i = 0; i < cluster->services; i++) {
+		if (!uses_chosen_resource(verify, &cluster->service[i]))
+			continue;
+		cib_each_part (part, cluster->service[i].resource) {
+			plan.subject = xml_get(part, "id");
+			if (cib_kind(part) == KIND_GUEST && plan_lock(&plan) < 0)
+				return false;
+		}
+	}
+	return true;
+}
+
 /* One resource after another, so that only one lacks redundancy at a time. */
-static enum exit_code run_repairs(const struct repair repairs[], int count)
+static enum exit_code run_repairs(struct repair repairs[], int count)
 {
 	enum exit_code code = EXIT_OK;
 
@@ -252,28 +296,32 @@ enum exit_code verify_overwrite(const struct verify *verify, const char *name)
 {
 	const struct cluster_state *cluster = &verify->query.cluster;
 	struct repair *repairs = arena_alloc((size_t)cluster->mirrors * sizeof(*repairs));
+	struct plan printed = { 0 }; /* it has no comparison, and so reads the sources in a step */
 	int node = plan_find_node(cluster, name), count = 0;
 
 	if (node < 0)
 		return EXIT_REFUSED;
 	for (int i = 0; i < cluster->mirrors; i++) {
+		struct repair *repair = &repairs[count];
+
 		if (!verify->is_chosen[i])
 			continue;
-		if (check_request(verify, i, node) != EXIT_OK)
+		if (describe_repair(repair, verify, i, node) != EXIT_OK)
 			return EXIT_REFUSED;
-		repairs[count] = describe_repair(verify, i, node);
-		if (!*repairs[count++].sources)
-			return cli_error(0, "start the other host first", "'%s' is up only on '%s'",
-				cluster->mirror[i].resource, name);
+		repair->proof = prove_repair(&printed, repair, false);
+		if (!repair->proof)
+			return EXIT_REFUSED;
+		plan_resync(&printed, repair, true);
+		count++;
 	}
-	for (int i = 0; i < count; i++) {
+	for (int i = 0; i < count; i++)
 		announce_repair(&repairs[i]);
-		if (plan_options.print)
-			print_repair(&repairs[i]);
-	}
-	if (plan_options.print)
+	if (plan_options.print) {
+		plan_print(&printed, stdout);
 		return EXIT_OK;
-	if (cli_confirm(plan_options.yes, cluster->node[node].name, stdout) != EXIT_OK)
+	}
+	if (cli_confirm(plan_options.yes, cluster->node[node].name, stdout) != EXIT_OK ||
+		!lock_users(verify))
 		return EXIT_REFUSED;
 	return run_repairs(repairs, count);
 }

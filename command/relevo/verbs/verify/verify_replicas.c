@@ -17,6 +17,7 @@
 #include "cli/words.h"
 #include "drbd/drbd.h"
 #include "drbd/replica_checksums.h"
+#include "guest/drbd_config.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "verbs/verify/verify_compare.h"
@@ -84,15 +85,13 @@ int replicas_find(struct replicas *replicas, const char *hosts)
 	return -ENODEV;
 }
 
-const char *replicas_role(const struct replicas *replicas, const char *host)
+const char *replicas_role(const struct host_facts *facts, const char *resource)
 {
-	auto_free char *reply = host_run(replicas->self, host,
-		shell_command("drbdadm role %s", replicas->resource), QUERY_MS, NULL);
-	enum drbd_role role = reply ? drbd_read_role(reply, strcspn(reply, "/\n")) : DRBD_UNKNOWN;
+	const struct drbd *state = drbd_host_state(facts, resource);
 
-	if (role == DRBD_UNKNOWN)
+	if (!state || state->role == DRBD_UNKNOWN)
 		return "role unknown";
-	return role == DRBD_PRIMARY ? "primary" : "secondary";
+	return state->role == DRBD_PRIMARY ? "primary" : "secondary";
 }
 
 static struct commands checksum_command(const char *resource, int volume, long long rate)

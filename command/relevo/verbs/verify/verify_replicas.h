@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "cli/words.h"
 #include "drbd/drbd.h"
+#include "remote/host_facts.h"
 #include "remote/shell.h"
 #include "verbs/verify/verify_compare.h"
 
@@ -27,8 +28,8 @@ int replicas_find(struct replicas *replicas, const char *hosts);
 /* The command that prints checksums of a volume on one host. */
 struct commands replicas_checksum_command(const struct replicas *replicas, int volume);
 
-/* "primary", "secondary" or "role unknown". */
-const char *replicas_role(const struct replicas *replicas, const char *host);
+/* "primary", "secondary" or "role unknown". `facts` may be NULL. */
+const char *replicas_role(const struct host_facts *facts, const char *resource);
 
 /*
  * A replica with a read error is reported and added to `unreadable`, and the other replicas are

@@ -20,6 +20,7 @@
 #include "remote/plan.h"
 #include "remote/plan_cluster.h"
 #include "remote/plan_run.h"
+#include "storage/replica_hosts.h"
 
 int verify_lock(const struct verify *verify)
 {
@@ -122,10 +123,13 @@ enum exit_code verify_resource(const struct verify *verify, int mirror, struct v
 
 static void print_roles(const struct replicas *replicas)
 {
+	const struct host_facts *facts = replica_hosts_query(replicas->self, &replicas->hosts);
+
 	for (int i = 0; i < replicas->hosts.count; i++) {
 		const char *host = replicas->hosts.word[i];
 
-		cli_print_line(stdout, "  replica on %s: %s%s", host, replicas_role(replicas, host),
+		cli_print_line(stdout, "  replica on %s: %s%s", host,
+			replicas_role(facts ? &facts[i] : NULL, replicas->resource),
 			words_contain(&replicas->unreadable, host) ? ", with a read error" : "");
 	}
 }

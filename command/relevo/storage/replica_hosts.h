@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Queries the hosts of DRBD resources. drbd_host_state() finds a replica's state in their facts. */
+#ifndef RELEVO_REPLICA_HOSTS_H
+#define RELEVO_REPLICA_HOSTS_H
+
+#include "cli/words.h"
+#include "remote/host_facts.h"
+
+/* The facts of each host, which last until the command exits; or NULL after an error message. */
+const struct host_facts *replica_hosts_query(const char *self, const struct words *hosts);
+
+/* The facts of one of these hosts, or NULL. */
+const struct host_facts *replica_hosts_find(
+	const struct host_facts facts[], int count, const char *host);
+
+#endif
