@@ -21,6 +21,8 @@
 #include "fencing/sbd_config.h"
 #include "relocate/migrations.h"
 #include "relocate/relocate.h"
+#include "relocate/relocation.h"
+#include "relocate/relocation_migrations.h"
 #include "relocate/relocation_state.h"
 #include "relocate/timed_constraints.h"
 #include "remote/shell.h"

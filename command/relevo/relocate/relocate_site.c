@@ -8,7 +8,7 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/message.h"
-#include "relocate/relocate.h"
+#include "relocate/relocation.h"
 #include "relocate/timed_constraints.h"
 
 enum exit_code relocate_choose_site(struct relocation *relocation)

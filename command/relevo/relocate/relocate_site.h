@@ -4,7 +4,7 @@
 #define RELEVO_RELOCATE_SITE_H
 
 #include "cli/message.h"
-#include "relocate/relocate.h"
+#include "relocate/relocation.h"
 
 /* Sets the nodes to drain, from the site or node that the record names. */
 enum exit_code relocate_choose_site(struct relocation *relocation);

@@ -34,7 +34,7 @@
 #include "cluster/node_status.h"
 #include "health/preflight.h"
 #include "health/preflight_live.h"
-#include "relocate/relocate.h"
+#include "relocate/relocation.h"
 #include "remote/plan.h"
 #include "remote/plan_cluster.h"
 #include "remote/plan_run.h"

@@ -23,7 +23,8 @@
 #include "cluster/cluster_timeouts.h"
 #include "cluster/fencing_time.h"
 #include "fencing/sbd_config.h"
-#include "relocate/relocate.h"
+#include "relocate/relocation.h"
+#include "relocate/relocation_fencing.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
 

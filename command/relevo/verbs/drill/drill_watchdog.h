@@ -3,7 +3,7 @@
 #ifndef RELEVO_DRILL_WATCHDOG_H
 #define RELEVO_DRILL_WATCHDOG_H
 
-#include "relocate/relocate.h"
+#include "relocate/relocation.h"
 
 /* Stops sbd on a drained node, so that only the watchdog device can reset it. */
 extern const struct relocation_fault drill_stall;
