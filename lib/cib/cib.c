@@ -265,6 +265,8 @@ bool cib_is_agent(const xmlNode *primitive, const char *const agents[])
 			return true;
 		if (rest && *provider)
 			rest = skip_word(rest, provider);
+		if (!rest)
+			rest = skip_word(*agents, "*");
 		if (rest && xml_is(agent, "type", rest))
 			return true;
 	}
@@ -281,6 +283,8 @@ static void add_agent_names(struct xml_keys *keys, const xmlNode *primitive)
 	snprintf(name, sizeof(name), "%s:%s%s%s", class, provider, *provider ? ":" : "",
 		xml_get(agent, "type"));
 	xml_keys_add(keys, class);
+	xml_keys_add(keys, name);
+	snprintf(name, sizeof(name), "*:%s", xml_get(agent, "type"));
 	xml_keys_add(keys, name);
 }
 
@@ -691,80 +695,6 @@ bool cib_fences_nodes(const xmlNode *cib)
 	return cib_knows_new_names(cib) ? !new_off : !new_off || !old_off;
 }
 
-static bool is_or(const xmlNode *rule)
-{
-	return strcasecmp(xml_get(rule, "boolean-op"), "or") == 0;
-}
-
-static enum rule_holds compare_name(const xmlNode *expression, const char *node)
-{
-	bool differs = xml_is(expression, "operation", "ne");
-
-	if (!node || !xml_is(expression, "attribute", "#uname") ||
-		(!differs && !xml_is(expression, "operation", "eq")))
-		return RULE_MAY_HOLD;
-	return differs == !strcasecmp(xml_get(expression, "value"), node) ? RULE_HOLDS_NOT
-									  : RULE_HOLDS;
-}
-
-/* Each attribute that the expression has must be the agent's. */
-static enum rule_holds compare_agent(const xmlNode *expression, const xmlNode *agent)
-{
-	static const char *const names[] = { "class", "provider", "type" };
-
-	if (!agent)
-		return RULE_MAY_HOLD;
-	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
-		const char *wanted = xml_get(expression, names[i]);
-
-		if (*wanted && !xml_is(agent, names[i], wanted))
-			return RULE_HOLDS_NOT;
-	}
-	return RULE_HOLDS;
-}
-
-static long read_interval(const char *text)
-{
-	long ms = 0;
-
-	return *text && value_duration(text, 1000, &ms) < 0 ? 0 : ms;
-}
-
-static enum rule_holds compare_operation(
-	const xmlNode *expression, const struct rule_subject *subject)
-{
-	const char *interval = xml_get(expression, "interval");
-
-	if (!subject->operation)
-		return RULE_MAY_HOLD;
-	if (!xml_is(expression, "name", subject->operation) ||
-		(*interval && read_interval(interval) != read_interval(subject->interval)))
-		return RULE_HOLDS_NOT;
-	return RULE_HOLDS;
-}
-
-enum rule_holds rule_holds(const xmlNode *rule, const struct rule_subject *subject)
-{
-	enum rule_holds all = is_or(rule) ? RULE_HOLDS_NOT : RULE_HOLDS;
-	const xmlNode *condition = xml_child(rule, NULL);
-
-	if (xml_named(rule, "expression"))
-		return compare_name(rule, subject->node);
-	if (xml_named(rule, "rsc_expression"))
-		return compare_agent(rule, subject->agent);
-	if (xml_named(rule, "op_expression"))
-		return compare_operation(rule, subject);
-	if (!xml_named(rule, "rule") || !condition) /* an empty one stands elsewhere (id-ref) */
-		return RULE_MAY_HOLD;
-	for (; condition; condition = xml_next(condition, NULL)) {
-		enum rule_holds one = rule_holds(condition, subject);
-
-		if (is_or(rule) ? one > all : one < all)
-			all = one;
-	}
-	return all;
-}
-
 /* True if a rule, or a condition of one, will never hold again. */
 static bool has_ended(const xmlNode *rule, long long now)
 {
@@ -775,9 +705,9 @@ static bool has_ended(const xmlNode *rule, long long now)
 		return xml_named(rule, "date_expression") && end && end < now;
 	if (!condition)
 		return false;
-	while (condition && has_ended(condition, now) == is_or(rule))
+	while (condition && has_ended(condition, now) == rule_is_or(rule))
 		condition = xml_next(condition, NULL);
-	return is_or(rule) == !condition;
+	return rule_is_or(rule) == !condition;
 }
 
 /* True if it has rules, and all have ended. */

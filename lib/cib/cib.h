@@ -10,6 +10,8 @@
 #include <libxml/tree.h>
 #include <stdbool.h>
 
+#include "cib/rule_logic.h"
+
 /* Pacemaker's score INFINITY. */
 #define CIB_INFINITY 1000000
 
@@ -117,8 +119,8 @@ const xmlNode *cib_agent(const xmlNode *primitive);
 enum cib_kind cib_kind(const xmlNode *primitive);
 
 /*
- * True if the primitive's agent is one of these, "ocf:relevo:vip", "stonith:fence_ipmi" or
- * "stonith"; ends with NULL.
+ * True if the primitive's agent is one of these, "ocf:relevo:vip", "stonith:fence_ipmi", "stonith",
+ * or "*:Xen" for a type of any class and provider. The list ends with NULL.
  */
 bool cib_is_agent(const xmlNode *primitive, const char *const agents[]);
 
@@ -166,8 +168,8 @@ bool cib_is_promotable(const xmlNode *clone);
 
 /* The agents that do the same job, ours and those of others, by what they do: the one list. */
 
-static const char *const guest_agents[] = { "ocf:relevo:domain", "ocf:heartbeat:VirtualDomain",
-	"ocf:heartbeat:Xen", NULL };
+/* A site's own copy of an agent runs a VM too, so this list and KIND_GUEST always agree. */
+static const char *const guest_agents[] = { "*:domain", "*:VirtualDomain", "*:Xen", NULL };
 static const char *const mirror_agents[] = { "ocf:relevo:mirror", "ocf:linbit:drbd",
 	"ocf:heartbeat:drbd", NULL };
 static const char *const address_agents[] = { "ocf:relevo:vip", "ocf:heartbeat:IPaddr2",
@@ -253,20 +255,6 @@ bool cib_fences_nodes(const xmlNode *cib);
  * Rules in the CIB (Pacemaker Explained, "Rules"): a constraint or a set of options with one counts
  * only where and while that holds. Pure.
  */
-
-/* Most conditions, such as a node's attribute, are pacemaker's to judge. */
-enum rule_holds { RULE_HOLDS_NOT, RULE_MAY_HOLD, RULE_HOLDS };
-
-/* What a rule is asked about. */
-struct rule_subject {
-	const char *node;      /* its name */
-	const xmlNode *agent;  /* with a resource's class, provider and type */
-	const char *operation; /* with `interval`, "" if it has none */
-	const char *interval;
-};
-
-/* Whether a rule holds for the subject, as far as that is known: any part may be NULL. */
-enum rule_holds rule_holds(const xmlNode *rule, const struct rule_subject *subject);
 
 /* Removes what is below the element and has ended by `now`, of time(2), for good. */
 void rules_forget_ended(xmlNode *element, long long now);

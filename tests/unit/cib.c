@@ -33,8 +33,8 @@ static void test_kinds(void)
 	ok(cib_is_agent(xmlDocGetRootElement(address), address_agents),
 		"... also by its whole name");
 	same(cib_kind(xmlDocGetRootElement(guest)), KIND_GUEST, "somebody's own VirtualDomain");
-	ok(!cib_is_agent(xmlDocGetRootElement(guest), guest_agents),
-		"... may have other parameters");
+	ok(cib_is_agent(xmlDocGetRootElement(guest), guest_agents), "... is a VM by both tests");
+	ok(!cib_is_agent(xmlDocGetRootElement(guest), domain_agent), "... but not of our agent");
 	xmlFreeDoc(address);
 	xmlFreeDoc(guest);
 }

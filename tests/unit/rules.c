@@ -34,7 +34,8 @@ static const struct {
 	{ RULE("", "<op_expression name='start'/>"), "another operation", RULE_HOLDS_NOT, false },
 	{ RULE("", NODE("eq", "b")), "another node", RULE_HOLDS_NOT, false },
 	{ RULE("", NODE("ne", "a")), "all others", RULE_HOLDS_NOT, false },
-	{ RULE("", NODE("gt", "a")), "an order of names", RULE_MAY_HOLD, false },
+	{ RULE("", NODE("gt", "a")), "an order of names", RULE_HOLDS_NOT, false },
+	{ RULE("", NODE("lt", "b")), "... that includes it", RULE_HOLDS, false },
 	{ RULE("", "<expression attribute='zone' operation='eq' value='a'/>"), "an attribute",
 		RULE_MAY_HOLD, false },
 	{ RULE("", NODE("eq", "a") LATER), "a move, not over", RULE_MAY_HOLD, false },
@@ -53,7 +54,10 @@ static const struct {
 int main(void)
 {
 	xmlDoc *agent = xml_read(AGENT, strlen(AGENT));
-	const struct rule_subject on_a = { "a", xmlDocGetRootElement(agent), "monitor", "10s" };
+	const struct rule_subject on_a = { .node = "a",
+		.agent = xmlDocGetRootElement(agent),
+		.operation = "monitor",
+		.interval = "10s" };
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		char text[1024];
