@@ -57,7 +57,8 @@ setup() {
 	for tool in cibadmin crm_mon; do
 		stand_in $tool "CIB_file=$WORK/cib.xml exec /usr/sbin/$tool \"\$@\""
 	done
-	stand_in crm_node 'read -r host </proc/sys/kernel/hostname; echo "$host"'
+	stand_in crm_node '[ "$1" != --quorum ] || exec echo 1
+		read -r host </proc/sys/kernel/hostname; echo "$host"'
 	stand_in attrd_updater 'exit 78' # there is no such attribute
 	stand_in crm_resource 'case $* in *--locate*) [ -e stopped ] || echo "resource is running on: kvm-01" ;; esac'
 	stand_in lvs "read -r host </proc/sys/kernel/hostname; [ ! -e $WORK/volumes-\$host ] || exec cat $WORK/volumes-\$host"

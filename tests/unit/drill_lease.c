@@ -6,6 +6,7 @@
 #include "base/xml.h"
 #include "command/relevo/relocate/service_moves.h"
 #include "command/relevo/relocate/timed_constraints.h"
+#include "quorum_stand_in.h"
 #include "tap.h"
 
 #define CIB                                                                                        \
@@ -78,6 +79,7 @@ static void in_a_cib(void)
 
 	ok(write(fd, FILE_CIB, strlen(FILE_CIB)) > 0 && close(fd) == 0, "a file is the CIB");
 	setenv("CIB_file", path, 1);
+	set_quorum(true);
 	for (int i = 0; i < 2; i++) {
 		same(timed_constraints_write(&lease, &one, cib, &deadline, why), 0,
 			"cibadmin takes it");
@@ -97,6 +99,7 @@ static void in_a_cib(void)
 	same(timed_constraints_remove(&lease, cib, &deadline, why), 0, "what is gone is removed");
 	xmlFreeDoc(cib);
 	unlink(path);
+	remove_quorum();
 }
 
 int main(void)

@@ -3,7 +3,7 @@
 #include "command/relevo/guest/xl_definition.c"
 #include "command/relevo/cli/arena.c"
 #include "command/relevo/cli/words.c"
-#include "command/relevo/guest/xml_edit.c"
+#include "command/relevo/cli/xml_edit.c"
 #include "tap.h"
 
 #define PV  "kernel='/k'\n"

@@ -8,6 +8,7 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
+#include "remote/plan.h"
 #include "remote/shell.h"
 
 #define FIRST_PEERS_PORT 10240
@@ -41,7 +42,7 @@ enum exit_code service_check_ids(const struct service *service, const struct cib
 		words_add(&ids, arena_printf("%s-balancers", service->name));
 	}
 	for (int i = 0; i < ids.count; i++)
-		if (draft_has_id(draft, ids.word[i]))
+		if (draft_has_id(cib_configuration(draft->cib), ids.word[i]))
 			return cli_error(0, "choose another name",
 				"the cluster's configuration has '%s' already", ids.word[i]);
 	return EXIT_OK;

@@ -5,9 +5,9 @@
 
 #include <libxml/tree.h>
 
-#include "balancing/cib_draft.h"
 #include "balancing/service_context.h"
 #include "cli/message.h"
+#include "cluster/cib_draft.h"
 #include "remote/plan.h"
 
 /* Refuses if the id of an entry that the service still needs is in use. */

@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "balancing/cib_draft.h"
 #include "balancing/service_conflicts.h"
 #include "balancing/service_context.h"
 #include "balancing/service_hosts.h"
@@ -15,9 +14,12 @@
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/subcommand.h"
+#include "cli/xml_edit.h"
+#include "cluster/cib_draft.h"
 #include "guest/cib_entries.h"
-#include "guest/xml_edit.h"
+#include "remote/cib_steps.h"
 #include "remote/operation.h"
+#include "remote/plan.h"
 #include "remote/plan_run.h"
 
 #define LOCK_WAIT_MS 900000 /* relevo remove holds the lock while a VM stops */
@@ -315,8 +317,7 @@ static enum exit_code change_address(
 
 	set_address(draft.cib, vm, address);
 	set_address(cluster->cib, vm, address);
-	draft_commit(&draft, &plan, NULL);
-	draft_free(&draft);
+	plan_commit_draft(&plan, &draft, NULL);
 	code = plan_services(&plan, cluster, vm, false);
 	if (code != EXIT_OK)
 		return code;

@@ -3,9 +3,9 @@
 #ifndef RELEVO_SERVICE_GUARDS_H
 #define RELEVO_SERVICE_GUARDS_H
 
-#include "balancing/cib_draft.h"
 #include "balancing/service_context.h"
 #include "cli/message.h"
+#include "cluster/cib_draft.h"
 
 /* Refuses to start, stop or move what is in maintenance, and to move to hosts that run nothing. */
 enum exit_code service_check_placement(const struct service *service);

@@ -4,15 +4,18 @@
 
 #include <string.h>
 
-#include "balancing/cib_draft.h"
 #include "balancing/service_conflicts.h"
 #include "balancing/service_copies.h"
 #include "balancing/service_guards.h"
 #include "balancing/service_hosts.h"
 #include "balancing/service_resources.h"
+#include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
-#include "guest/xml_edit.h"
+#include "cli/xml_edit.h"
+#include "cluster/cib_draft.h"
+#include "remote/cib_steps.h"
+#include "remote/plan.h"
 #include "remote/plan_run.h"
 #include "remote/shell.h"
 
@@ -135,7 +138,7 @@ static void plan_beginning(
 		service_store(service, draft, service_key_name(key), service->settings.value[key]);
 	service_store(service, draft, "holders", list_holders(service, false));
 	service_store(service, draft, "state", NULL);
-	draft_commit(draft, plan, NULL);
+	plan_commit_draft(plan, draft, NULL);
 }
 
 static void plan_end(const struct service *service, struct cib_draft *draft, struct plan *plan)
@@ -156,7 +159,7 @@ static void plan_end(const struct service *service, struct cib_draft *draft, str
 				: NULL);
 	service_store(service, draft, "holders", list_holders(service, true));
 	service_store(service, draft, "state", arena_printf("%08x", (unsigned)words_hash(&all)));
-	draft_commit(draft, plan, NULL);
+	plan_commit_draft(plan, draft, NULL);
 }
 
 static enum exit_code plan_deletion(
@@ -191,6 +194,7 @@ static enum exit_code plan_steps(
 	*ret_has_work = plan->end != begun;
 	plan_end(service, draft, plan);
 	*ret_has_work = *ret_has_work || draft_patch(service->cluster->cib, draft->cib);
+	xml_remove_all(xml_child(draft->cib, "status"), NULL);
 	plan_add_check(plan, plan->self, "Pacemaker refuses the new entries",
 		shell_command("relevo_check_cib"))
 		->input = xml_dump(draft->cib, false);
@@ -208,7 +212,6 @@ enum exit_code service_plan(struct service *service, struct plan *plan)
 		return code;
 	draft = draft_begin(service->cluster->cib);
 	code = plan_steps(service, &draft, &own, &has_work);
-	draft_free(&draft);
 	if (code != EXIT_OK || !has_work)
 		return code;
 	code = plan_verify(&own);
@@ -240,15 +243,14 @@ enum exit_code service_plan_removal(struct service *service, struct plan *plan)
 	service_require_same_copies(service, plan);
 	draft = draft_begin(service->cluster->cib);
 	service_store(service, &draft, "state", SERVICE_REMOVING);
-	draft_commit(&draft, plan, NULL);
+	plan_commit_draft(plan, &draft, NULL);
 	code = service_check_placement(service);
 	if (code == EXIT_OK)
 		code = plan_deletion(service, &draft, plan);
 	service_plan_cleanup(service, plan);
-	xml_remove(draft_child(draft_section(&draft, "crm_config"),
+	xml_remove(draft_child(draft_section(draft.cib, "crm_config"),
 		arena_printf(SERVED_SETTINGS "%s", service->name)));
-	draft_commit(&draft, plan, NULL);
-	draft_free(&draft);
+	plan_commit_draft(plan, &draft, NULL);
 	return code;
 }
 

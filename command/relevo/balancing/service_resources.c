@@ -13,12 +13,14 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
+#include "cli/xml_edit.h"
 #include "cluster/constraints.h"
 #include "cluster/node_status.h"
 #include "guest/cib_entries.h"
 #include "guest/host_list.h"
-#include "guest/xml_edit.h"
 #include "remote/cib_remove.h"
+#include "remote/cib_steps.h"
+#include "remote/plan.h"
 #include "remote/shell.h"
 
 #define HOME_SCORE "50" /* less than the stickiness, so that an address does not fail back */
@@ -41,11 +43,11 @@ void service_store(
 {
 	const char *id = arena_printf(SERVED_SETTINGS "%s", service->name);
 	const char *name = arena_printf("%s.%s", id, key);
-	xmlNode *set = draft_child(draft_section(draft, "crm_config"), id), *pair;
+	xmlNode *set = draft_child(draft_section(draft->cib, "crm_config"), id), *pair;
 
 	if (!set)
-		set = xml_add(
-			draft_section(draft, "crm_config"), "cluster_property_set", "id", id, NULL);
+		set = xml_add(draft_section(draft->cib, "crm_config"), "cluster_property_set", "id",
+			id, NULL);
 	pair = xml_child(set, "nvpair");
 	while (pair && !xml_is(pair, "name", name))
 		pair = xml_next(pair, "nvpair");
@@ -54,7 +56,7 @@ void service_store(
 		return;
 	}
 	if (!pair)
-		pair = entries_add(&draft->entries, set, "nvpair", name);
+		pair = entries_add(entries_in(draft), set, "nvpair", name);
 	xml_set(pair, "name", name);
 	xml_set(pair, "value", value);
 }
@@ -92,12 +94,12 @@ static void set_parameter(
 	struct cib_draft *draft, xmlNode *primitive, const char *name, const char *value)
 {
 	if (strcmp(cib_parameter(primitive, name), value) != 0)
-		entries_set(&draft->entries, primitive, "instance_attributes", name, value);
+		entries_set(entries_in(draft), primitive, "instance_attributes", name, value);
 }
 
 static void add_to_tag(const struct service *service, struct cib_draft *draft, const char *id)
 {
-	xmlNode *tags = draft_section(draft, "tags"), *tag = draft_child(tags, service->name);
+	xmlNode *tags = draft_section(draft->cib, "tags"), *tag = draft_child(tags, service->name);
 
 	xml_add(tag ? tag : xml_add(tags, "tag", "id", service->name, NULL), "obj_ref", "id", id,
 		NULL);
@@ -110,9 +112,9 @@ static void restrict_to(const struct service *service, struct cib_draft *draft,
 
 	xml_remove((xmlNode *)host_list_find(resource));
 	cib_each_node (node, draft->cib)
-		xml_remove(draft_child(draft->entries.constraints,
+		xml_remove(draft_child(draft_section(draft->cib, "constraints"),
 			arena_printf("%s-may-run-on-%s", id, xml_get(node, "uname"))));
-	entries_restrict(&draft->entries, id, words_join(hosts, " "),
+	entries_restrict(entries_in(draft), id, words_join(hosts, " "),
 		service->settings.value[SERVICE_HOSTS] ? HOST_LIST_FIXED : HOST_LIST_POOL);
 }
 
@@ -123,7 +125,7 @@ static xmlNode *find_in_draft(const struct cib_draft *draft, const xmlNode *prim
 
 static xmlNode *add_balancer(const struct service *service, struct cib_draft *draft)
 {
-	const struct cib_entries *entries = &draft->entries;
+	const struct cib_entries *entries = entries_in(draft);
 	xmlNode *clone = xml_add(entries->resources, "clone", "id",
 		arena_printf("%s-balancers", service->name), NULL);
 	xmlNode *primitive;
@@ -189,7 +191,7 @@ static xmlNode *plan_balancer(
 	write_pinning(service, draft, primitive);
 	restrict_to(service, draft, primitive->parent, &hosts);
 	ready = list_ready_hosts(service, primitive);
-	if (!draft_commit(draft, plan, "starting the balancer") && ready.count)
+	if (!plan_commit_draft(plan, draft, "starting the balancer") && ready.count)
 		plan_add_step(plan, plan->self, "crm_resource --wait --timeout=600");
 	if (ready.count)
 		plan_add_step(plan, plan->self, "relevo_check_started_on %s %p",
@@ -204,24 +206,24 @@ static xmlNode *add_address(
 	const char *id = arena_printf("%s-ip1", service->name);
 	xmlNode *primitive;
 
-	for (int number = 2; draft_has_id(draft, id); number++)
+	for (int number = 2; draft_has_id(cib_configuration(draft->cib), id); number++)
 		id = arena_printf("%s-ip%d", service->name, number);
-	primitive = entries_add_primitive(draft->entries.resources, id, "vip");
+	primitive = entries_add_primitive(draft_section(draft->cib, "resources"), id, "vip");
 	set_parameter(draft, primitive, "ip", service_bare_address(item));
-	entries_set(&draft->entries, primitive, "meta_attributes", "allow-migrate", "true");
+	entries_set(entries_in(draft), primitive, "meta_attributes", "allow-migrate", "true");
 	/* A cluster that relevo join has not made may have no default, or RHEL's of 1. */
 	if (cib_score(cib_meta(primitive, "resource-stickiness")) <= cib_score(HOME_SCORE))
-		entries_set(&draft->entries, primitive, "meta_attributes", "resource-stickiness",
+		entries_set(entries_in(draft), primitive, "meta_attributes", "resource-stickiness",
 			"200");
-	entries_add_operations(&draft->entries, primitive, address_operations, NULL);
+	entries_add_operations(entries_in(draft), primitive, address_operations, NULL);
 	add_to_tag(service, draft, id);
 	return primitive;
 }
 
 static xmlNode *find_home(const struct cib_draft *draft, const xmlNode *primitive)
 {
-	xmlNode *home = draft_child(
-		draft->entries.constraints, arena_printf("%s-home", xml_get(primitive, "id")));
+	xmlNode *home = draft_child(draft_section(draft->cib, "constraints"),
+		arena_printf("%s-home", xml_get(primitive, "id")));
 
 	return xml_is(home, "rsc", xml_get(primitive, "id")) ? home : NULL;
 }
@@ -257,8 +259,8 @@ static void set_home(struct cib_draft *draft, const xmlNode *primitive, const ch
 	xmlNode *home = find_home(draft, primitive);
 
 	if (!home) {
-		home = entries_add(&draft->entries, draft->entries.constraints, "rsc_location",
-			arena_printf("%s-home", id));
+		home = entries_add(entries_in(draft), draft_section(draft->cib, "constraints"),
+			"rsc_location", arena_printf("%s-home", id));
 		xml_set(home, "rsc", id);
 		xml_set(home, "score", HOME_SCORE);
 	}
@@ -297,10 +299,12 @@ static void write_ties(const struct service *service, struct cib_draft *draft, c
 
 	if (!service->settings.value[SERVICE_TO] && !service->present.balancer)
 		return;
-	xml_remove(draft_child(draft->entries.constraints, arena_printf("%s-after-%s", id, clone)));
-	xml_remove(draft_child(draft->entries.constraints, arena_printf("%s-on-%s", id, clone)));
+	xml_remove(draft_child(
+		draft_section(draft->cib, "constraints"), arena_printf("%s-after-%s", id, clone)));
+	xml_remove(draft_child(
+		draft_section(draft->cib, "constraints"), arena_printf("%s-on-%s", id, clone)));
 	if (service->settings.value[SERVICE_TO])
-		entries_tie(&draft->entries, id, clone);
+		entries_tie(entries_in(draft), id, clone);
 }
 
 static void plan_addresses(
@@ -326,7 +330,7 @@ static void plan_addresses(
 			shell_add(&checks, "relevo_check_started %s", xml_get(primitive, "id"));
 	}
 	write_homes(service, draft, primitives, items->count);
-	if (!draft_commit(draft, plan, "starting the addresses")) {
+	if (!plan_commit_draft(plan, draft, "starting the addresses")) {
 		if (is_settled || service->keeps_hosts)
 			return;
 		plan_add_step(plan, plan->self, "crm_resource --wait --timeout=600");
@@ -345,7 +349,7 @@ void service_plan_resources(
 	if (!clone)
 		return;
 	restrict_to(service, draft, clone, &service->hosts);
-	draft_commit(draft, plan, "stopping the balancer on its former hosts");
+	plan_commit_draft(plan, draft, "stopping the balancer on its former hosts");
 }
 
 bool service_keeps(const struct service *service, const xmlNode *member)
@@ -385,12 +389,13 @@ enum exit_code service_plan_deletion(
 		xmlNode *resource =
 			(xmlNode *)(cib_clone(primitive) ? cib_clone(primitive) : primitive);
 
-		entries_set(&draft->entries, resource, "meta_attributes", "target-role", "Stopped");
+		entries_set(
+			entries_in(draft), resource, "meta_attributes", "target-role", "Stopped");
 		shell_add(&check, "relevo_check_stopped %s", xml_get(resource, "id"));
 		shell_add(&check, "crm_resource --quiet --cleanup --resource %s",
 			xml_get(resource, "id"));
 	}
-	draft_commit(draft, plan, NULL);
+	plan_commit_draft(plan, draft, NULL);
 	plan_add_commands(plan, plan->self, check)->title =
 		arena_printf("stopping %s", words_join(&ids, ", "));
 	words_add(&ids, NULL);

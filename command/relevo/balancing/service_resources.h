@@ -6,10 +6,10 @@
 #include <libxml/tree.h>
 #include <stdbool.h>
 
-#include "balancing/cib_draft.h"
 #include "balancing/service_context.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "cluster/cib_draft.h"
 #include "remote/plan.h"
 
 /* Sets a key of the service's property set in the draft, or deletes it for NULL or "". */

@@ -199,7 +199,11 @@ int cluster_run_cibadmin(const char *input, const char *const argv[],
 	const struct deadline *deadline, char why[REASON_MAX])
 {
 	struct cluster_call call = { .argv = argv, .input = input };
+	bool is_transient = strcmp(argv[0], "attrd_updater") == 0;
+	int r = is_transient ? 0 : cluster_check_quorum(deadline, why);
 
+	if (r < 0)
+		return r;
 	cluster_call_all(&call, 1, deadline);
 	free(call.text);
 	if (call.error == 0 && call.status == 0)
@@ -234,7 +238,5 @@ int cluster_check_quorum(const struct deadline *deadline, char why[REASON_MAX])
 int cluster_change_config(
 	const char *const argv[], const struct deadline *deadline, char why[REASON_MAX])
 {
-	int r = cluster_check_quorum(deadline, why);
-
-	return r < 0 ? r : cluster_run_cibadmin(NULL, argv, deadline, why);
+	return cluster_run_cibadmin(NULL, argv, deadline, why);
 }

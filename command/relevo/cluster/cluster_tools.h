@@ -68,12 +68,17 @@ int cluster_read(enum cluster_document which, const struct deadline *deadline, x
 /* A hint for the user about such an error, or NULL. */
 const char *cluster_hint(int error);
 
-/* Runs cibadmin. 0 or -errno and a line in `why`. */
+/*
+ * Runs a tool that changes the configuration, but only with quorum. Otherwise this node's CIB would
+ * get a higher version, and could replace that of the quorate nodes. attrd_updater needs no quorum,
+ * because a transient attribute leaves that version alone. 0 or -errno and a line in `why`.
+ */
 int cluster_run_cibadmin(const char *input, const char *const argv[],
 	const struct deadline *deadline, char why[REASON_MAX]);
 
 /*
- * Deletes all matching elements from the CIB, with the same result. Prefer an absolute path,
+ * Deletes all matching elements from the CIB, in the same way. Pacemaker evaluates the
+ * XPath when it writes, so a condition in it is safe from other writers. Prefer an absolute path,
  * because an ACL for only one section denies a search of the CIB.
  */
 int cluster_delete_all(const char *xpath, const struct deadline *deadline, char why[REASON_MAX]);
@@ -81,11 +86,7 @@ int cluster_delete_all(const char *xpath, const struct deadline *deadline, char 
 /* 0 if this node has quorum; otherwise -errno and a line in `why`. */
 int cluster_check_quorum(const struct deadline *deadline, char why[REASON_MAX]);
 
-/*
- * Runs a tool that changes the configuration, but only with quorum. Otherwise this node's CIB would
- * get a higher version, and could replace that of the quorate nodes. 0 or -errno and a line in
- * `why`.
- */
+/* cluster_run_cibadmin() without input. XML is written through cib_draft.h instead. */
 int cluster_change_config(
 	const char *const argv[], const struct deadline *deadline, char why[REASON_MAX]);
 

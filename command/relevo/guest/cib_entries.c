@@ -15,11 +15,11 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "cli/xml_edit.h"
 #include "guest/drbd_create.h"
 #include "guest/guest.h"
 #include "guest/host_list.h"
 #include "guest/new_drbd.h"
-#include "guest/xml_edit.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
 
@@ -45,14 +45,14 @@ struct cib_entries entries_begin(const xmlNode *cib)
 	return entries;
 }
 
-static bool has_id(const xmlNode *node, const char *id)
+const struct cib_entries *entries_in(const struct cib_draft *draft)
 {
-	if (xml_is(node, "id", id))
-		return true;
-	xml_each (child, node, NULL)
-		if (has_id(child, id))
-			return true;
-	return false;
+	struct cib_entries *entries = arena_alloc(sizeof(*entries));
+
+	entries->cib = draft->cib;
+	entries->resources = draft_section(draft->cib, "resources");
+	entries->constraints = draft_section(draft->cib, "constraints");
+	return entries;
 }
 
 xmlNode *entries_add(
@@ -60,8 +60,8 @@ xmlNode *entries_add(
 {
 	const char *unique = id;
 
-	for (int i = 2; has_id(cib_configuration(entries->cib), unique) ||
-			has_id(entries->resources->parent, unique);
+	for (int i = 2; draft_has_id(cib_configuration(entries->cib), unique) ||
+			draft_has_id(entries->resources->parent, unique);
 		i++)
 		unique = arena_printf("%s-%d", id, i);
 	return xml_add(parent, name, "id", unique, NULL);
@@ -217,26 +217,17 @@ void entries_tie_to_mirror(const struct cib_entries *entries, const char *guest,
 
 void entries_apply(const struct cib_entries *entries, xmlNode *cib)
 {
-	const xmlNode *configuration = xml_child(cib, "configuration");
-
-	xml_each (resource, entries->resources, NULL)
-		xml_add_copy(xml_child(configuration, "resources"), resource);
-	xml_each (constraint, entries->constraints, NULL)
-		xml_add_copy(xml_child(configuration, "constraints"), constraint);
+	draft_merge(xml_child(cib, "configuration"), entries->resources->parent);
 }
 
 /* The cluster's CIB with the entries, and without its status. */
 static const char *merge(const struct cib_entries *entries)
 {
-	xmlDoc *document = xmlCopyDoc(entries->cib->doc, 1);
-	xmlNode *cib = xmlDocGetRootElement(document);
-	const char *text;
+	struct cib_draft draft = draft_begin(entries->cib);
 
-	xml_remove_all(xml_child(cib, "status"), NULL);
-	entries_apply(entries, cib);
-	text = xml_dump(cib, false);
-	xmlFreeDoc(document);
-	return text;
+	xml_remove_all(xml_child(draft.cib, "status"), NULL);
+	entries_apply(entries, draft.cib);
+	return xml_dump(draft.cib, false);
 }
 
 enum exit_code entries_plan_check(const struct cib_entries *entries, struct plan *plan)
@@ -246,7 +237,7 @@ enum exit_code entries_plan_check(const struct cib_entries *entries, struct plan
 			xml_get(xml_child(resource, "primitive"), "id") };
 
 		for (size_t i = 0; i < ARRAY_SIZE(ids); i++)
-			if (has_id(cib_configuration(entries->cib), ids[i]))
+			if (draft_has_id(cib_configuration(entries->cib), ids[i]))
 				return cli_error(0, "choose another name",
 					"the cluster's configuration has '%s' already", ids[i]);
 	}

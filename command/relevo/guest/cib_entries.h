@@ -6,6 +6,7 @@
 #include <libxml/tree.h>
 
 #include "cli/message.h"
+#include "cluster/cib_draft.h"
 #include "guest/guest.h"
 #include "guest/host_list.h"
 #include "guest/new_drbd.h"
@@ -19,6 +20,9 @@ struct cib_entries {
 };
 
 struct cib_entries entries_begin(const xmlNode *cib);
+
+/* Entries that are added to a draft itself; not for entries_end(). */
+const struct cib_entries *entries_in(const struct cib_draft *draft);
 
 /* Appends an element whose id is `id`, or that with a number if it is in use. */
 xmlNode *entries_add(
@@ -62,7 +66,7 @@ xmlNode *entries_tie(const struct cib_entries *entries, const char *guest, const
 /* The same for a VM and the clone of one of its disks. */
 void entries_tie_to_mirror(const struct cib_entries *entries, const char *guest, const char *clone);
 
-/* Copies the entries into a <cib>. */
+/* Merges the entries into a <cib>, as their step will. */
 void entries_apply(const struct cib_entries *entries, xmlNode *cib);
 
 /* Refuses a resource whose id is in use. Otherwise adds the check that Pacemaker accepts all. */

@@ -5,6 +5,8 @@
 #include <string.h>
 
 #include "cib/cib.h"
+#include "cli/xml_edit.h"
+#include "cluster/cib_draft.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/tuned_properties.h"
 
@@ -34,14 +36,12 @@ bool migration_limit_is_temporary(const xmlDoc *cib)
 
 int migration_limit_set(const struct deadline *deadline, char why[REASON_MAX])
 {
-	static const char *const argv[] = { "cibadmin", "--modify", "--allow-create", "--scope",
-		"crm_config", "--xml-pipe", NULL };
-	static const char xml[] = "<crm_config><cluster_property_set id='" SET_ID "'>"
-				  "<nvpair id='" SET_ID "-value' name='" PROPERTY "' "
-				  "value='" VALUE "'/>"
-				  "</cluster_property_set></crm_config>";
+	struct cib_draft draft = draft_begin(NULL);
+	xmlNode *set = xml_add(
+		draft_section(draft.cib, "crm_config"), "cluster_property_set", "id", SET_ID, NULL);
 
-	return cluster_run_cibadmin(xml, argv, deadline, why);
+	xml_add(set, "nvpair", "id", SET_ID "-value", "name", PROPERTY, "value", VALUE, NULL);
+	return draft_commit(&draft, deadline, why);
 }
 
 int migration_limit_remove(const struct deadline *deadline, char why[REASON_MAX])

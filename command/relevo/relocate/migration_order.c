@@ -7,9 +7,10 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
+#include "cli/xml_edit.h"
+#include "cluster/cib_draft.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/constraints.h"
-#include "guest/xml_edit.h"
 
 #define PREFIX "relevo-migration-order-"
 
@@ -36,22 +37,18 @@ static bool may_wait(const struct migration *migration, const xmlDoc *cib)
 int migration_order_set(const struct migrations *migrations, const xmlDoc *cib,
 	const struct deadline *deadline, char why[REASON_MAX])
 {
-	static const char *const argv[] = { "cibadmin", "--modify", "--allow-create", "--scope",
-		"constraints", "--xml-pipe", NULL };
-	xmlDoc *document = xml_read("<constraints/>", strlen("<constraints/>"));
-	xmlNode *root = xmlDocGetRootElement(document);
-	int count = 0, r = 0;
+	struct cib_draft draft = draft_begin(NULL);
+	xmlNode *constraints = draft_section(draft.cib, "constraints");
+	int count = 0, r;
 
 	for (int i = 0; i < migrations->count; i++)
 		for (int j = 0; j < migrations->count && migrations->each[i].has_dependent; j++)
 			if (may_wait(&migrations->each[j], cib))
-				xml_add(root, "rsc_order", "id", arena_printf(PREFIX "%d", ++count),
-					"kind", "Optional", "symmetrical", "false", "first",
-					migrations->each[i].id, "then", migrations->each[j].id,
-					NULL);
-	if (count)
-		r = cluster_run_cibadmin(xml_dump(root, false), argv, deadline, why);
-	xmlFreeDoc(document);
+				xml_add(constraints, "rsc_order", "id",
+					arena_printf(PREFIX "%d", ++count), "kind", "Optional",
+					"symmetrical", "false", "first", migrations->each[i].id,
+					"then", migrations->each[j].id, NULL);
+	r = draft_commit(&draft, deadline, why);
 	return r < 0 ? r : count > 0;
 }
 

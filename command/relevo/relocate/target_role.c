@@ -4,7 +4,6 @@
 
 #include <poll.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -15,12 +14,13 @@
 #include "cli/arena.h"
 #include "cli/prompt.h"
 #include "cli/subcommand.h"
+#include "cli/xml_edit.h"
+#include "cluster/cib_draft.h"
 #include "cluster/cluster_state.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/constraints.h"
 #include "cluster/resource_status.h"
 #include "cluster/scheduler.h"
-#include "guest/xml_edit.h"
 #include "relocate/role_wait.h"
 #include "relocate/start_guard.h"
 
@@ -132,21 +132,23 @@ static void set_role(xmlNode *resource, const char *role)
 		arena_printf("%s-target-role", id), "name", "target-role", "value", role, NULL);
 }
 
-/* A copy of the CIB with the new role, for xmlFreeDoc(). */
-static xmlDoc *copy_with_role(const struct role_change *change, xmlDoc *cib, bool runs)
+static struct cib_draft draft_role(
+	const struct role_change *change, const xmlNode *cib, const char *role)
 {
-	xmlDoc *copy = xmlCopyDoc(cib, 1);
+	struct cib_draft draft = draft_begin(cib);
 
-	if (!copy)
-		abort();
 	for (int i = 0; i < change->resources.count; i++) {
-		const xmlNode *resource =
-			find_resource(xmlDocGetRootElement(copy), change->resources.word[i]);
+		const xmlNode *resource = find_resource(draft.cib, change->resources.word[i]);
 
 		if (resource)
-			set_role((xmlNode *)resource, runs ? "Started" : "Stopped");
+			set_role((xmlNode *)resource, role);
 	}
-	return copy;
+	return draft;
+}
+
+static const char *name_role(bool runs)
+{
+	return runs ? "Started" : "Stopped";
 }
 
 /* The other resources that only the new role would stop, move or restart. */
@@ -268,20 +270,21 @@ static enum exit_code refuse_role(const struct role_change *change, const char *
 static bool loses_its_place(const struct role_change *change, xmlDoc *stopped)
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
-	xmlDoc *cib = copy_with_role(change, stopped, true), *reply = NULL, *final_cib = NULL;
+	xmlDoc *cib = draft_role(change, xmlDocGetRootElement(stopped), name_role(true)).cib->doc;
+	xmlDoc *reply = NULL, *final_cib = NULL;
 	bool loses = scheduler_settle(cib, &deadline, &reply, &final_cib) &&
 		     role_find_straggler(change, scheduler_final_status(reply), true);
 
 	xmlFreeDoc(reply);
 	xmlFreeDoc(final_cib);
-	xmlFreeDoc(cib);
 	return loses;
 }
 
 static enum exit_code check_prediction(struct role_change *change, const xmlDoc *before, bool runs)
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
-	xmlDoc *cib = copy_with_role(change, change->cib, runs), *after = NULL, *final_cib = NULL;
+	xmlDoc *cib = draft_role(change, role_cib(change), name_role(runs)).cib->doc;
+	xmlDoc *after = NULL, *final_cib = NULL;
 	struct words others = { 0 };
 	const char *straggler = NULL;
 	bool answers, stays_down = false;
@@ -297,7 +300,6 @@ static enum exit_code check_prediction(struct role_change *change, const xmlDoc 
 	}
 	xmlFreeDoc(final_cib);
 	xmlFreeDoc(after);
-	xmlFreeDoc(cib);
 	if (!answers)
 		return cli_error(
 			0, "try a longer --timeout", "Pacemaker's scheduler does not answer");
@@ -367,44 +369,17 @@ enum exit_code role_change_check(struct role_change *change, bool runs)
 	return code;
 }
 
-/* Copies the path from <resources> to each target-role, which is all that the update may touch. */
-static bool copy_roles(xmlNode *to, const xmlNode *element)
-{
-	xmlNode *copy;
-	bool has_role = false;
-
-	if (xml_named(element, "nvpair"))
-		return xml_is(element, "name", "target-role") && xml_add_copy(to, element);
-	copy = xml_add(to, (const char *)element->name, "id", xml_get(element, "id"), NULL);
-	xml_each (child, element, NULL)
-		has_role |= copy_roles(copy, child);
-	if (!has_role)
-		xml_remove(copy);
-	return has_role;
-}
-
-/* 0, or -errno and the reason. */
+/*
+ * The draft's base has empty roles, so that the role is also written if it was set when the CIB was
+ * read: somebody may have changed it since. 0, or -errno and the reason.
+ */
 static int write_role(const struct role_change *change, bool runs, char why[REASON_MAX])
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
-	xmlDoc *cib = copy_with_role(change, change->cib, runs);
-	xmlDoc *update = xml_read("<resources/>", strlen("<resources/>"));
-	int r;
+	const xmlNode *base = draft_role(change, role_cib(change), "").cib;
+	struct cib_draft draft = draft_role(change, base, name_role(runs));
 
-	for (int i = 0; i < change->resources.count; i++) {
-		const xmlNode *top =
-			cib_find_top(xmlDocGetRootElement(cib), change->resources.word[i]);
-
-		if (top)
-			copy_roles(xmlDocGetRootElement(update), top);
-	}
-	r = cluster_change_config(
-		(const char *[]){ "cibadmin", "--modify", "--scope", "resources", "--xml-text",
-			xml_dump(xmlDocGetRootElement(update), false), NULL },
-		&deadline, why);
-	xmlFreeDoc(update);
-	xmlFreeDoc(cib);
-	return r;
+	return draft_commit(&draft, &deadline, why);
 }
 
 enum exit_code role_change_request(struct role_change *change, bool runs)

@@ -6,7 +6,6 @@
 #include "relocate/timed_constraints.h"
 
 #include <libxml/tree.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
@@ -14,6 +13,9 @@
 #include "base/deadline.h"
 #include "base/log.h"
 #include "base/xml.h"
+#include "cib/cib.h"
+#include "cli/xml_edit.h"
+#include "cluster/cib_draft.h"
 #include "cluster/cluster_tools.h"
 #include "relocate/service_moves.h"
 
@@ -22,22 +24,6 @@
 #define LOCATIONS(prefix)                                                                          \
 	"/cib/configuration/constraints/rsc_location[starts-with(@id,'" prefix "')]"
 #define STANDBYS "/cib/configuration/nodes/node/instance_attributes[starts-with(@id,'" PREFIX "')]"
-
-/* Adds a child element with an id and further attributes: names and values, ending with NULL. */
-static xmlNode *add_element(xmlNode *parent, const char *name, const char *id, ...)
-{
-	xmlNode *child = xmlNewChild(parent, NULL, (const xmlChar *)name, NULL);
-	const char *attribute;
-	va_list args;
-
-	xmlNewProp(child, (const xmlChar *)"id", (const xmlChar *)id);
-	va_start(args, id);
-	while ((attribute = va_arg(args, const char *)))
-		xmlNewProp(child, (const xmlChar *)attribute,
-			(const xmlChar *)va_arg(args, const char *));
-	va_end(args);
-	return child;
-}
 
 static const char *format_time(time_t time, char text[32])
 {
@@ -54,14 +40,14 @@ static const char *format_time(time_t time, char text[32])
 static xmlNode *add_rule(xmlNode *to, const char *id, const char *score, time_t from, time_t until)
 {
 	char begin[32], end[32], name[64];
-	xmlNode *rule = add_element(to, "rule", id, "boolean-op", "and", "score", score, NULL);
+	xmlNode *rule = xml_add(to, "rule", "id", id, "boolean-op", "and", "score", score, NULL);
 
 	snprintf(name, sizeof(name), "%s-time", id);
 	if (from)
-		add_element(rule, "date_expression", name, "operation", "in_range", "start",
+		xml_add(rule, "date_expression", "id", name, "operation", "in_range", "start",
 			format_time(from, begin), "end", format_time(until, end), NULL);
 	else
-		add_element(rule, "date_expression", name, "operation", "lt", "end",
+		xml_add(rule, "date_expression", "id", name, "operation", "lt", "end",
 			format_time(until, end), NULL);
 	return rule;
 }
@@ -77,11 +63,11 @@ static void add_standby(xmlNode *nodes, const char *name, int number, time_t unt
 		return;
 	snprintf(id, sizeof(id), PREFIX "standby-%d", number);
 	/* The score overrides a standby=off that "crm node online" may have left. */
-	set = add_element(node, "instance_attributes", id, "score", "INFINITY", NULL);
+	set = xml_add(node, "instance_attributes", "id", id, "score", "INFINITY", NULL);
 	snprintf(id, sizeof(id), "drill-standby-%d", number);
 	add_rule(set, id, "INFINITY", 0, until);
 	snprintf(id, sizeof(id), "drill-standby-%d-value", number);
-	add_element(set, "nvpair", id, "name", "standby", "value", "on", NULL);
+	xml_add(set, "nvpair", "id", id, "name", "standby", "value", "on", NULL);
 }
 
 /* `role` is "Promoted" to constrain only that role, or NULL. */
@@ -92,14 +78,13 @@ static void add_location(xmlNode *constraints, const char *what, int number, con
 	char id[64];
 
 	snprintf(id, sizeof(id), PREFIX "%s-%d", what, number);
-	constraint = add_element(constraints, "rsc_location", id, "rsc", resource, NULL);
+	constraint = xml_add(constraints, "rsc_location", "id", id, "rsc", resource, NULL);
 	snprintf(id, sizeof(id), "drill-%s-%d", what, number);
 	rule = add_rule(constraint, id, score, from, until);
-	if (role)
-		xmlNewProp(rule, (const xmlChar *)"role", (const xmlChar *)role);
+	xml_set(rule, "role", role);
 	snprintf(id, sizeof(id), "drill-%s-%d-node", what, number);
-	add_element(rule, "expression", id, "attribute", "#uname", "operation", "eq", "value", node,
-		NULL);
+	xml_add(rule, "expression", "id", id, "attribute", "#uname", "operation", "eq", "value",
+		node, NULL);
 }
 
 /* True if the preceding member of the same group already has the failback constraint. */
@@ -121,8 +106,8 @@ void timed_constraints_add(
 	char end[32];
 
 	if (timed->marker)
-		add_element(relocation_marker_add(timed->marker, PREFIX, constraints),
-			"date_expression", "drill-marker-time", "operation", "lt", "end",
+		xml_add(relocation_marker_add(timed->marker, PREFIX, constraints),
+			"date_expression", "id", "drill-marker-time", "operation", "lt", "end",
 			format_time(timed->failback_until, end), NULL);
 	for (int i = 0; timed->nodes[i]; i++)
 		if (timed->banned)
@@ -155,10 +140,8 @@ void remove_by_id_prefix(xmlNode *parent, const char *prefix)
 {
 	for (xmlNode *child = xml_child(parent, NULL), *next; child; child = next) {
 		next = xml_next(child, NULL);
-		if (strncmp(xml_get(child, "id"), prefix, strlen(prefix)) != 0)
-			continue;
-		xmlUnlinkNode(child);
-		xmlFreeNode(child);
+		if (strncmp(xml_get(child, "id"), prefix, strlen(prefix)) == 0)
+			xml_remove(child);
 	}
 }
 
@@ -169,40 +152,20 @@ void timed_constraints_strip(xmlDoc *cib)
 	remove_by_id_prefix(xml_child(configuration, "constraints"), PREFIX);
 }
 
-/* Builds a CIB with only the nodes' ids and names, and an empty constraints section. */
-static xmlDoc *make_skeleton(const xmlDoc *cib)
-{
-	const xmlNode *old = xml_child(xmlDocGetRootElement(cib), "configuration");
-	xmlDoc *skeleton = xmlNewDoc((const xmlChar *)"1.0");
-	xmlNode *root = xmlNewNode(NULL, (const xmlChar *)"cib");
-	xmlNode *configuration = xmlNewChild(root, NULL, (const xmlChar *)"configuration", NULL);
-	xmlNode *nodes = xmlNewChild(configuration, NULL, (const xmlChar *)"nodes", NULL);
-
-	xmlDocSetRootElement(skeleton, root);
-	xmlNewChild(configuration, NULL, (const xmlChar *)"constraints", NULL);
-	xml_each (node, xml_child(old, "nodes"), "node")
-		add_element(
-			nodes, "node", xml_get(node, "id"), "uname", xml_get(node, "uname"), NULL);
-	return skeleton;
-}
-
+/* The draft has only the nodes' ids and names, so it replaces the values of an earlier write. */
 int timed_constraints_write(const struct timed_constraints *timed,
 	const struct service_moves *services, const xmlDoc *cib, const struct deadline *deadline,
 	char why[REASON_MAX])
 {
-	static const char *const modify[] = { "cibadmin", "--modify", "--allow-create",
-		"--xml-pipe", NULL };
-	xmlDoc *skeleton = make_skeleton(cib);
-	xmlNode *root = xmlDocGetRootElement(skeleton);
-	xmlBuffer *text = xmlBufferCreate();
-	int r;
+	struct cib_draft draft = draft_begin(NULL);
 
-	timed_constraints_add(timed, services, skeleton);
-	xmlNodeDump(text, skeleton, xml_child(root, "configuration"), 0, 0);
-	r = cluster_run_cibadmin((const char *)xmlBufferContent(text), modify, deadline, why);
-	xmlBufferFree(text);
-	xmlFreeDoc(skeleton);
-	return r;
+	xml_each (node, xml_child(cib_configuration(xmlDocGetRootElement(cib)), "nodes"), "node")
+		xml_add(draft_section(draft.cib, "nodes"), "node", "id", xml_get(node, "id"),
+			"uname", xml_get(node, "uname"), NULL);
+	draft_section(draft.cib, "constraints");
+	draft_advance(&draft);
+	timed_constraints_add(timed, services, draft.cib->doc);
+	return draft_commit(&draft, deadline, why);
 }
 
 static time_t read_time(const xmlNode *element, const char *attribute)

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * cib_remove: removes resources from the CIB, with every reference to them. Elements are unlinked
- * from a copy, and each step is recorded as a patch for cibadmin --patch (format 2 of crm_diff(8)),
- * which is applied atomically.
+ * cib_remove: removes resources from the CIB, with every reference to them. The elements are
+ * removed from a draft, whose patch is applied atomically.
  */
 #include "remote/cib_remove.h"
 
@@ -17,78 +16,24 @@
 #include "base/log.h"
 #include "base/xml.h"
 #include "cib/cib.h"
-
-#define TEXT(text) ((const xmlChar *)(text))
+#include "cli/arena.h"
+#include "cli/words.h"
+#include "cli/xml_edit.h"
+#include "cluster/cib_draft.h"
 
 struct removal {
-	xmlNode *cib;   /* the copy */
-	xmlNode *patch; /* <diff> */
-	char *gone;     /* the deleted ids, each between two newlines */
+	xmlNode *cib;      /* of the draft */
+	struct words gone; /* the deleted ids */
 };
 
 static void mark_deleted(struct removal *removal, const char *id)
 {
-	char *longer;
-
-	if (asprintf(&longer, "%s%s\n", removal->gone, id) < 0)
-		abort();
-	free(removal->gone);
-	removal->gone = longer;
+	words_add(&removal->gone, arena_printf("%s", id));
 }
 
 static bool is_deleted(const struct removal *removal, const char *id)
 {
-	auto_free char *line = NULL;
-
-	if (asprintf(&line, "\n%s\n", id) < 0)
-		abort();
-	return *id && strstr(removal->gone, line);
-}
-
-/* "/cib/configuration/resources/primitive[@id='g5']", for free(). */
-static char *write_path(const xmlNode *node)
-{
-	bool root = !xml_named(node->parent, NULL);
-	auto_free char *above = root ? strdup("") : write_path(node->parent);
-	const char *id = root ? "" : xml_get(node, "id");
-	char *path;
-
-	if (asprintf(&path, *id ? "%s/%s[@id='%s']" : "%s/%s%s", above, (const char *)node->name,
-		    id) < 0)
-		abort();
-	return path;
-}
-
-static xmlNode *write_change(struct removal *removal, const xmlNode *node, const char *operation)
-{
-	xmlNode *change = xmlNewChild(removal->patch, NULL, TEXT("change"), NULL);
-	auto_free char *path = write_path(node);
-
-	xmlSetProp(change, TEXT("operation"), TEXT(operation));
-	xmlSetProp(change, TEXT("path"), TEXT(path));
-	return change;
-}
-
-static void delete (struct removal *removal, xmlNode *node)
-{
-	write_change(removal, node, "delete");
-	xmlUnlinkNode(node);
-	xmlFreeNode(node);
-}
-
-static void set_attribute(
-	struct removal *removal, xmlNode *node, const char *name, const char *value)
-{
-	xmlNode *change = write_change(removal, node, "modify"), *part;
-
-	xmlSetProp(node, TEXT(name), TEXT(value));
-	part = xmlNewChild(change, NULL, TEXT("change-list"), NULL);
-	part = xmlNewChild(part, NULL, TEXT("change-attr"), NULL);
-	xmlSetProp(part, TEXT("name"), TEXT(name));
-	xmlSetProp(part, TEXT("operation"), TEXT("set"));
-	xmlSetProp(part, TEXT("value"), TEXT(value));
-	part = xmlNewChild(change, NULL, TEXT("change-result"), NULL);
-	part = xmlAddChild(part, xmlCopyNode(node, 2)); /* 2: its attributes, no children */
+	return *id && words_contain(&removal->gone, id);
 }
 
 static bool is_resource(const xmlNode *node)
@@ -120,7 +65,7 @@ static void delete_resource(struct removal *removal, const char *id)
 	mark_deleted(removal, id);
 	for (; has_only(node->parent, node); node = node->parent)
 		mark_deleted(removal, xml_get(node->parent, "id"));
-	delete (removal, node);
+	xml_remove(node);
 }
 
 /* Deletes the references from a set, tag or role. Returns how many references remain. */
@@ -132,7 +77,7 @@ static int delete_references(
 	for (xmlNode *child = xml_child(owner, element), *next; child; child = next) {
 		next = xml_next(child, element);
 		if (is_deleted(removal, xml_get(child, attribute)))
-			delete (removal, child);
+			xml_remove(child);
 		else
 			left++;
 	}
@@ -147,7 +92,7 @@ static void trim_tags(struct removal *removal, xmlNode *configuration)
 		if (delete_references(removal, tag, "obj_ref", "id") > 0)
 			continue;
 		mark_deleted(removal, xml_get(tag, "id"));
-		delete (removal, tag);
+		xml_remove(tag);
 	}
 }
 
@@ -178,15 +123,13 @@ static bool matches_others(const struct removal *removal, const char *pattern)
 /* True if the regular expression matches a deleted resource. */
 static bool matches_deleted(const struct removal *removal, const char *pattern)
 {
-	auto_free char *names = strdup(removal->gone);
-	char *rest = names, *name;
 	bool found = false;
 	regex_t regex;
 
 	if (regcomp(&regex, pattern, REG_EXTENDED | REG_NOSUB) != 0)
 		return false;
-	while (!found && (name = strsep(&rest, "\n")))
-		found = *name && regexec(&regex, name, 0, NULL, 0) == 0;
+	for (int i = 0; i < removal->gone.count && !found; i++)
+		found = regexec(&regex, removal->gone.word[i], 0, NULL, 0) == 0;
 	regfree(&regex);
 	return found;
 }
@@ -229,18 +172,20 @@ static char *trim_pattern(const struct removal *removal, const char *pattern)
 static bool trim_sets(struct removal *removal, xmlNode *constraint)
 {
 	bool pair = xml_named(constraint, "rsc_order") || xml_named(constraint, "rsc_colocation");
-	const xmlNode *last = removal->patch->last;
+	bool is_trimmed = false;
 	int left = 0;
 
 	for (xmlNode *set = xml_child(constraint, "resource_set"), *next; set; set = next) {
+		unsigned long before = xmlChildElementCount(set);
 		int some = delete_references(removal, set, "resource_ref", "id");
 
 		next = xml_next(set, "resource_set");
 		left += some;
+		is_trimmed |= !some || xmlChildElementCount(set) < before;
 		if (!some)
-			delete (removal, set);
+			xml_remove(set);
 	}
-	return last == removal->patch->last || left > pair;
+	return !is_trimmed || left > pair;
 }
 
 static void trim_constraint(struct removal *removal, xmlNode *constraint)
@@ -253,47 +198,21 @@ static void trim_constraint(struct removal *removal, xmlNode *constraint)
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
 		useful = useful && !is_deleted(removal, xml_get(constraint, names[i]));
 	if (!useful || !trim_sets(removal, constraint))
-		delete (removal, constraint);
+		xml_remove(constraint);
 	else if (strcmp(pattern, trimmed) != 0)
-		set_attribute(removal, constraint, "rsc-pattern", trimmed);
-}
-
-static const xmlNode *find_id(const xmlNode *node, const char *id)
-{
-	const xmlNode *found = xml_is(node, "id", id) ? node : NULL;
-
-	for (const xmlNode *child = xml_child(node, NULL); child && !found;
-		child = xml_next(child, NULL))
-		found = find_id(child, id);
-	return found;
+		xml_set(constraint, "rsc-pattern", trimmed);
 }
 
 /* An element whose id-ref refers to a deleted element, or NULL. */
 static const xmlNode *find_dangling_reference(const struct removal *removal, const xmlNode *node)
 {
 	const char *source = xml_get(node, "id-ref");
-	const xmlNode *found = *source && !find_id(removal->cib, source) ? node : NULL;
+	const xmlNode *found = *source && !draft_has_id(removal->cib, source) ? node : NULL;
 
 	for (const xmlNode *child = xml_child(node, NULL); child && !found;
 		child = xml_next(child, NULL))
 		found = find_dangling_reference(removal, child);
 	return found;
-}
-
-/* The changes as text, a line for each; for free(). */
-static char *print_patch(xmlNode *patch)
-{
-	xmlBuffer *buffer = xmlBufferCreate();
-	char *ret;
-
-	for (xmlNode *change = patch->children; change; change = change->next) {
-		xmlNodeDump(buffer, patch->doc, change, 0, 0);
-		xmlBufferCat(buffer, TEXT("\n"));
-	}
-	if (asprintf(&ret, "<diff format=\"2\">\n%s</diff>\n", xmlBufferContent(buffer)) < 0)
-		abort();
-	xmlBufferFree(buffer);
-	return ret;
 }
 
 static void remove_resources(struct removal *removal, const char *const ids[])
@@ -315,27 +234,19 @@ static void remove_resources(struct removal *removal, const char *const ids[])
 
 char *cib_removal_patch(const xmlNode *cib, const char *const ids[], char why[REASON_MAX])
 {
-	xmlDoc *copy = xmlCopyDoc(cib->doc, 1), *patch = xmlNewDoc(TEXT("1.0"));
-	struct removal removal = { .gone = strdup("\n") };
+	struct removal removal = { .cib = draft_begin(cib).cib };
 	const xmlNode *borrower;
-	char *ret = NULL;
+	const char *patch;
 
-	if (!copy || !patch || !removal.gone)
-		abort();
-	removal.cib = xmlDocGetRootElement(copy);
-	removal.patch = xmlNewNode(NULL, TEXT("diff"));
-	xmlDocSetRootElement(patch, removal.patch);
 	remove_resources(&removal, ids);
-	borrower = find_dangling_reference(&removal, xml_child(removal.cib, "configuration"));
-	if (borrower)
+	borrower = find_dangling_reference(&removal, cib_configuration(removal.cib));
+	if (borrower) {
 		snprintf(why, REASON_MAX,
 			"'%s' of the cluster's configuration takes its %s from '%s'",
 			xml_get(borrower->parent, "id"), (const char *)borrower->name,
 			xml_get(borrower, "id-ref"));
-	else
-		ret = removal.patch->children ? print_patch(removal.patch) : strdup("");
-	free(removal.gone);
-	xmlFreeDoc(patch);
-	xmlFreeDoc(copy);
-	return ret;
+		return NULL;
+	}
+	patch = draft_patch(cib, removal.cib);
+	return strdup(patch ? patch : "");
 }

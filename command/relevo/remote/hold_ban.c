@@ -22,6 +22,8 @@
 #include "cib/cib.h"
 #include "cib/constraint_lookup.h"
 #include "cli/arena.h"
+#include "cli/xml_edit.h"
+#include "cluster/cib_draft.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/node_status.h"
 #include "remote/plan_run.h"
@@ -38,25 +40,20 @@ static const char *name_lock(const char *resource, const char *host)
 static int create_ban(const struct hold_ban *ban, const char *self, char why[REASON_MAX])
 {
 	const char *id = arena_printf(CONSTRAINT_RESTORE "%s", ban->resource);
-	const char *xml = arena_printf(
-		"<rsc_location id='%s' rsc='%s'><rule id='%s.rule' score='-INFINITY' boolean-op='or'>"
-		"<expression id='%s.all' attribute='#uname' operation='defined'/>"
-		"<expression id='%s' attribute='#uname' operation='eq' value='%s'/></rule></rsc_location>",
-		id, ban->resource, id, id, ban->token, self);
-	const char *argv[] = { "cibadmin", "--create", "--scope", "constraints", "--xml-text", xml,
-		NULL };
+	xmlNode *location = draft_add_ban(draft_begin(NULL).cib, id, ban->resource, "rule");
+	xmlNode *rule = xml_child(location, "rule");
 	struct deadline deadline = deadline_in(CIB_TIMEOUT_MS);
 
-	return cluster_change_config(argv, &deadline, why);
+	xml_set(rule, "boolean-op", "or");
+	xml_add(rule, "expression", "id", ban->token, "attribute", "#uname", "operation", "eq",
+		"value", self, NULL);
+	return draft_create_lock(location, &deadline, why);
 }
 
 static int delete_by_token(const char *token, char why[REASON_MAX])
 {
 	struct deadline deadline = deadline_in(CIB_TIMEOUT_MS);
-	int r = cluster_check_quorum(&deadline, why);
 
-	if (r < 0)
-		return r;
 	return cluster_delete_all(
 		arena_printf(
 			"/cib/configuration/constraints/rsc_location[rule/expression/@id='%s']",

@@ -217,8 +217,7 @@ void operation_finish(struct operation *operation)
 		property_name(operation), operation->superseded);
 	char why[REASON_MAX];
 
-	if ((cluster_check_quorum(&deadline, why) < 0 ||
-		    cluster_delete_all(xpath, &deadline, why) < 0) &&
+	if (cluster_delete_all(xpath, &deadline, why) < 0 &&
 		(operation->is_recorded || operation->is_resumed))
 		cli_report(operation->subject,
 			"relevo status will still show this command as unfinished: %s", why);

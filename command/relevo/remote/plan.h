@@ -68,9 +68,11 @@ struct plan {
 	const char *confirm;         /* what the user types to agree; NULL: y */
 	bool resumes; /* skipped steps were done by an interrupted run, and are rolled back too */
 	const char *cleanup_hint; /* what to do if the rollback fails, or NULL */
-	bool best_effort; /* no lock and no rollback: the plan continues after a failed step */
-	bool is_locked;   /* the caller has the subject's lock already */
-	bool interrupted; /* set by plan_run() after a signal */
+	bool best_effort;    /* no lock and no rollback: the plan continues after a failed step */
+	bool is_locked;      /* the caller has the subject's lock already */
+	bool changes_quorum; /* it forms a cluster or changes its votes, and may write without
+				quorum */
+	bool interrupted;    /* set by plan_run() after a signal */
 	struct plan_step *steps, **end;
 	struct plan_check *checks;
 	struct plan_lock *locks;

@@ -27,6 +27,7 @@
 #include "cli/words.h"
 #include "remote/operation.h"
 #include "remote/plan.h"
+#include "remote/script_library.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
 
@@ -75,12 +76,26 @@ static const char *lock_path(const char *subject, const char *host)
 	return arena_printf(PLAN_LOCKS "%s@%s", subject, host);
 }
 
+/* Makes commands that call Pacemaker's tools check for quorum before each write to the CIB. */
+static struct commands guard_cib(const struct plan *plan, struct commands run)
+{
+	const char *script =
+		arena_printf("%s%s", script_definitions(run.text, &(struct words){ 0 }), run.text);
+	struct commands guarded = shell_command("relevo_guard_cib");
+
+	if (plan->changes_quorum || (!strstr(script, "cibadmin") && !strstr(script, "crm_")))
+		return run;
+	shell_append(&guarded, run);
+	return guarded;
+}
+
 /* Prepares a step's commands for its hosts, where they run under the lock of a step. */
 static void prepare_step(const struct plan *plan, const char *hosts, struct commands done,
 	struct commands run, const char *input, struct host_batch *ret)
 {
 	long size = input ? (long)strlen(input) : 0;
 
+	run = guard_cib(plan, run);
 	prepare_batch(hosts, run, ret);
 	for (int i = 0; i < ret->count; i++)
 		ret->calls[i].input = input;

@@ -14,6 +14,7 @@
 #include "cib/cib.h"
 #include "cib/constraint_lookup.h"
 #include "cli/arena.h"
+#include "cluster/cib_draft.h"
 #include "cluster/cluster_tools.h"
 
 #define CIB_TIMEOUT_MS 60000
@@ -70,22 +71,17 @@ static int await_saved(const char *id, char why[REASON_MAX])
 int incomplete_disks_mark(const char *resource, const struct words *disks, char why[REASON_MAX])
 {
 	struct deadline deadline = deadline_in(CIB_TIMEOUT_MS);
-	const char *xml = "", *id = NULL;
+	struct cib_draft draft = draft_begin(NULL);
+	const char *id = NULL;
 	int r;
 
 	for (int i = 0; i < disks->count; i++) {
 		id = name_constraint(resource, disks->word[i]);
-		xml = arena_printf(
-			"%s<rsc_location id='%s' rsc='%s'><rule id='%s.1' score='-INFINITY'>"
-			"<expression id='%s.all' attribute='#uname' operation='defined'/></rule></rsc_location>",
-			xml, id, resource, id, id);
+		draft_add_ban(draft.cib, id, resource, "1");
 	}
 	if (!id)
 		return 0;
-	r = cluster_change_config(
-		(const char *[]){ "cibadmin", "--modify", "--scope", "constraints", "--xml-text",
-			arena_printf("<constraints>%s</constraints>", xml), NULL },
-		&deadline, why);
+	r = draft_commit(&draft, &deadline, why);
 	return r < 0 ? r : await_saved(id, why);
 }
 
@@ -93,7 +89,6 @@ int incomplete_disks_clear(const char *resource, const struct words *disks, char
 {
 	struct deadline deadline = deadline_in(CIB_TIMEOUT_MS);
 	struct words paths = { 0 };
-	int r;
 
 	if (!disks->count)
 		return 0;
@@ -101,6 +96,5 @@ int incomplete_disks_clear(const char *resource, const struct words *disks, char
 		words_add(&paths,
 			arena_printf("/cib/configuration/constraints/rsc_location[@id='%s']",
 				name_constraint(resource, disks->word[i])));
-	r = cluster_check_quorum(&deadline, why);
-	return r < 0 ? r : cluster_delete_all(words_join(&paths, "|"), &deadline, why);
+	return cluster_delete_all(words_join(&paths, "|"), &deadline, why);
 }

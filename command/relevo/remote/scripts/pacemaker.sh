@@ -123,6 +123,26 @@ relevo_is_quorate() (
 	timeout --foreground 60 crm_node --quorum | grep -qx 1
 )
 
+# TOOL ARGUMENT...: fails without quorum, unless the call only reads or concerns the status section.
+# A write would give this node's CIB a higher version, which could replace that of the quorate nodes.
+relevo_check_may_write() (
+	last=
+	for argument; do
+		case $argument in --query | --locate | --wait | --cleanup | --refresh | --get-parameter) exit 0 ;; esac
+		case "$last $argument" in '--scope status' | '--lifetime reboot') exit 0 ;; esac
+		last=$argument
+	done
+	relevo_is_quorate </dev/null || relevo_fail 'this node has no quorum, or Pacemaker does not answer'
+)
+
+# Puts that check before each later call of the tools in this shell, also within functions.
+# shellcheck disable=SC2317 # the step calls them
+relevo_guard_cib() {
+	cibadmin() { relevo_check_may_write cibadmin "$@" || return; command cibadmin "$@"; }
+	crm_attribute() { relevo_check_may_write crm_attribute "$@" || return; command crm_attribute "$@"; }
+	crm_resource() { relevo_check_may_write crm_resource "$@" || return; command crm_resource "$@"; }
+}
+
 # Reverts relevo_freeze_without_quorum, once the cluster has quorum again.
 relevo_restore_quorum_policy() (
 	policy=$(crm_attribute --quiet --name relevo-leave-policy --query 2>/dev/null) || exit 0

@@ -680,7 +680,8 @@ static enum exit_code run_join(char *const operands[], const struct deadline *de
 	if (!join.old_conf && errno != ENOENT)
 		return cli_error(errno, NULL, "cannot read '" COROSYNC_CONF "'");
 	read_local_conf(&join, deadline);
-	join.plan = (struct plan){ .subject = "cluster", .self = join.self };
+	join.plan =
+		(struct plan){ .subject = "cluster", .self = join.self, .changes_quorum = true };
 	code = add_named_hosts(&join, operands);
 	if (code == EXIT_OK)
 		code = prepare_join(&join, &survey, deadline);

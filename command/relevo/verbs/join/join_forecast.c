@@ -16,6 +16,7 @@
 #include "cib/fence_levels.h"
 #include "cli/arena.h"
 #include "cli/words.h"
+#include "cluster/cib_draft.h"
 #include "remote/watchdog_levels.h"
 #include "verbs/join/join_context.h"
 #include "verbs/join/join_future.h"
@@ -60,7 +61,7 @@ static xmlDoc *build_cib(const struct join *join, const char *devices)
 	if (!added)
 		return NULL;
 	cib = xmlCopyDoc(join->cib ? join->cib : added, 1);
-	join_merge(xmlDocGetRootElement(cib), xmlDocGetRootElement(added));
+	draft_merge(xmlDocGetRootElement(cib), xmlDocGetRootElement(added));
 	xmlFreeDoc(added);
 	configuration = xml_child(xmlDocGetRootElement(cib), "configuration");
 	for (int i = 0; i < join->count; i++)

@@ -10,37 +10,23 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
+#include "cli/xml_edit.h"
+#include "cluster/cib_draft.h"
 #include "cluster/constraints.h"
 #include "cluster/drain_state.h"
 #include "cluster/scheduler.h"
-#include "guest/xml_edit.h"
 #include "relocate/timed_constraints.h"
 
 #define SCHEDULER_MS 120000
 
 void join_merge(xmlNode *target, const xmlNode *update)
 {
-	for (const xmlAttr *attribute = update->properties; attribute; attribute = attribute->next)
-		xmlSetProp(target, attribute->name,
-			BAD_CAST xml_get(update, (const char *)attribute->name));
-	for (const xmlNode *child = xml_child(update, NULL); child; child = xml_next(child, NULL)) {
-		const char *name = (const char *)child->name;
-		xmlNode *twin = xml_child(target, name);
-
-		while (twin && strcmp(xml_get(twin, "id"), xml_get(child, "id")) != 0)
-			twin = xml_next(twin, name);
-		join_merge(twin ? twin : xmlNewChild(target, NULL, child->name, NULL), child);
-	}
-}
-
-static xmlNode *ensure_child(xmlNode *parent, const char *name)
-{
-	return xml_child(parent, name) ? xml_child(parent, name) : xml_add(parent, name, NULL);
+	draft_merge(target, update);
 }
 
 xmlNode *join_section(xmlDoc *cib, const char *name)
 {
-	return ensure_child(ensure_child(xmlDocGetRootElement(cib), "configuration"), name);
+	return draft_section(xmlDocGetRootElement(cib), name);
 }
 
 xmlDoc *join_new_update(void)
@@ -64,7 +50,9 @@ void join_begin_future(struct join *join)
 		xml_remove(node); /* what an earlier host of this name has left */
 		xml_add(join_section(join->future, "nodes"), "node", "id", id, "uname", host->name,
 			NULL);
-		xml_add(ensure_child(cib, "status"), "node_state", "id", id, "uname", host->name,
+		if (!xml_child(cib, "status"))
+			xml_add(cib, "status", NULL);
+		xml_add(xml_child(cib, "status"), "node_state", "id", id, "uname", host->name,
 			"in_ccm", "false", "crmd", "offline", "join", "down", "expected", "down",
 			NULL);
 	}
@@ -78,7 +66,7 @@ const char *join_apply_update(struct join *join, xmlDoc *update)
 	xml_each (section, xml_child(root, "configuration"), NULL)
 		if (xml_child(section, NULL) && !text)
 			text = arena_printf("%s\n", xml_dump(root, true));
-	join_merge(xmlDocGetRootElement(join->future), root);
+	draft_merge(xmlDocGetRootElement(join->future), root);
 	xmlFreeDoc(update);
 	return text;
 }

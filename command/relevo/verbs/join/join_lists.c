@@ -16,13 +16,14 @@
 #include "cib/cib.h"
 #include "cib/node_verdict.h"
 #include "cli/arena.h"
+#include "cli/xml_edit.h"
+#include "cluster/cib_draft.h"
 #include "cluster/constraints.h"
 #include "cluster/node_status.h"
 #include "cluster/resource_status.h"
 #include "guest/guest_groups.h"
 #include "guest/host_list.h"
 #include "guest/host_vacancy.h"
-#include "guest/xml_edit.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "storage/vm_needs.h"
@@ -423,7 +424,7 @@ enum exit_code join_check_lists(struct join *join, const struct survey *survey)
 		list; list = list->next, lists.count++)
 		host_list_write(constraints, xml_get(list->top, "id"),
 			list->is_pool ? HOST_LIST_POOL : HOST_LIST_FIXED, &list->hosts);
-	join_merge(xmlDocGetRootElement(join->future), xmlDocGetRootElement(update));
+	draft_merge(xmlDocGetRootElement(join->future), xmlDocGetRootElement(update));
 	if (lists.count)
 		disruption = lists.failure ? lists.failure
 					   : join_find_disruption(before, join->future, false);

@@ -11,9 +11,10 @@
 #include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/size_option.h"
+#include "cli/xml_edit.h"
+#include "cluster/cib_draft.h"
 #include "cluster/constraints.h"
 #include "cluster/memory_use.h"
-#include "guest/xml_edit.h"
 #include "storage/vm_needs.h"
 #include "verbs/join/join_future.h"
 #include "verbs/join/join_roles.h"
@@ -236,7 +237,7 @@ static void choose_strategy(struct join *join, const struct survey *survey)
 		"nvpair", "id", "cib-bootstrap-options-placement-strategy", "name",
 		"placement-strategy", "value", "balanced", NULL);
 	after = xmlCopyDoc(join->future, 1);
-	join_merge(xmlDocGetRootElement(after), xmlDocGetRootElement(update));
+	draft_merge(xmlDocGetRootElement(after), xmlDocGetRootElement(update));
 	if (cib_next_primitive(cib, NULL))
 		nodes.unbalanced = join_find_disruption(join->future, after, false);
 	xmlFreeDoc(after);

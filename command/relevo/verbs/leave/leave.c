@@ -898,7 +898,8 @@ static enum exit_code run_leave(char *const operands[], const struct deadline *d
 			"it needs the running cluster, and pacemaker's tools are set to a file");
 	leave.name = operands[0];
 	code = read_cluster(&leave, deadline);
-	leave.plan = (struct plan){ .subject = "cluster", .self = leave.self };
+	leave.plan =
+		(struct plan){ .subject = "cluster", .self = leave.self, .changes_quorum = true };
 	leave.plan.operation = operation_new(leave.cib, "host", leave.name, NULL);
 	operation_supersede_all(leave.plan.operation, "host", leave.name);
 	if (code == EXIT_OK)

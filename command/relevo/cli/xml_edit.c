@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* xml_edit: wraps libxml2, so that callers need neither its casts nor its allocator. */
-#include "guest/xml_edit.h"
+#include "cli/xml_edit.h"
 
 #include <libxml/tree.h>
 #include <stdarg.h>

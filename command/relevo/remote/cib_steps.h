@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Commits a draft of the CIB as steps of a plan. plan_run() checks quorum before each write. */
+#ifndef RELEVO_CIB_STEPS_H
+#define RELEVO_CIB_STEPS_H
+
+#include "cluster/cib_draft.h"
+#include "remote/plan.h"
+
+/*
+ * Adds the step for the edits since the last call, with the reverse patch for a rollback; or
+ * returns NULL if there are none. With a title, the step waits until the cluster has acted on the
+ * edits.
+ */
+struct plan_step *plan_commit_draft(struct plan *plan, struct cib_draft *draft, const char *title);
+
+#endif

@@ -1,0 +1,48 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: GPL-2.0-or-later
+# in: node
+# cib-writes: a node without quorum changes the CIB neither directly nor in a step of a plan.
+load ../support/simulated-cluster.bash
+
+two_hosts() {
+	host a 8
+	host b 8
+	vm web 1 a allow-migrate=true
+}
+
+# The CIB still claims quorum, as it does just after the loss.
+lose_quorum() {
+	stand_in crm_node "case \$1 in --quorum | -q) echo 0 ;; *) uname -n ;; esac"
+	cp cib.xml before.xml
+}
+
+@test "drain --end leaves the CIB alone without quorum" {
+	two_hosts
+	constraint "<rsc_location id='relevo-drain-home-web' rsc='web' node='a' score='0'/>"
+	start_cluster
+	lose_quorum
+	run ! relevo drain a --end "${OPTIONS[@]}"
+	has 'no quorum'
+	cmp before.xml cib.xml
+}
+
+@test "a step of a plan writes only with quorum" {
+	two_hosts
+	start_cluster
+	run -0 relevo backup web --max-age=2d --timeout=60s
+	lose_quorum
+	run -1 relevo backup web --max-age=3d --timeout=60s
+	has 'no quorum'
+	run -1 relevo backup web --max-age=default --timeout=60s
+	has 'no quorum'
+	cmp before.xml cib.xml
+}
+
+@test "backup --all does not pass over a VM with a site's own copy of the agent" {
+	two_hosts
+	vm db 1 a
+	RESOURCES=${RESOURCES/"id='db' class='ocf' provider='relevo' type='domain'"/"id='db' class='ocf' provider='local' type='VirtualDomain'"}
+	start_cluster
+	run relevo backup --all /srv/backups --print --timeout=60s
+	has '\<db\>'
+}

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* cib_draft: the real cibadmin commits drafts to a file that another writer has changed. */
+#include "command/relevo/cluster/cib_draft.h"
+
+#include "base/child.h"
+#include "base/file.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "command/relevo/cli/xml_edit.h"
+#include "command/relevo/cluster/cluster_tools.h"
+#include "quorum_stand_in.h"
+#include "tap.h"
+
+static const char first[] =
+	"<cib crm_feature_set='3.0.14' validate-with='pacemaker-3.0' epoch='1' num_updates='0' admin_epoch='0'>"
+	"<configuration><crm_config/><nodes/><resources>"
+	"<primitive id='web' class='ocf' provider='pacemaker' type='Dummy'/>"
+	"<primitive id='db' class='ocf' provider='pacemaker' type='Dummy'/></resources><constraints>"
+	"<rsc_location id='home' rsc='web' node='a' score='50'/></constraints></configuration><status/></cib>";
+
+static char path[] = "/tmp/cib_draft.XXXXXX", why[REASON_MAX];
+static struct deadline deadline;
+
+static bool cib_contains(const char *text)
+{
+	return strstr(arena_own(file_text(path, 1 << 20, &(size_t){ 0 })), text);
+}
+
+static xmlNode *find(const struct cib_draft *draft, const char *section, const char *id)
+{
+	return draft_child(draft_section(draft->cib, section), id);
+}
+
+static int commit_meta(const xmlNode *cib, const char *resource, const char *name)
+{
+	struct cib_draft draft = draft_begin(cib);
+	xmlNode *set = xml_add(find(&draft, "resources", resource), "meta_attributes", "id",
+		arena_printf("%s-meta", resource), NULL);
+
+	xml_add(set, "nvpair", "id", name, "name", name, "value", "1", NULL);
+	return draft_commit(&draft, &deadline, why);
+}
+
+static void test_without_quorum(const xmlNode *cib)
+{
+	const xmlNode *ban = draft_add_ban(draft_begin(NULL).cib, "ban", "web", "rule");
+
+	set_quorum(false);
+	same(commit_meta(cib, "web", "early"), -ENOLINK, "no commit without quorum");
+	same(draft_create_lock(ban, &deadline, why), -ENOLINK, "... no lock");
+	same(cluster_delete_all("//rsc_location", &deadline, why), -ENOLINK, "... no deletion");
+	ok(cib_contains("epoch='1'"), "... and the CIB is unchanged");
+	set_quorum(true);
+	same(draft_create_lock(ban, &deadline, why), 0, "with quorum, a lock is created");
+	ok(draft_create_lock(ban, &deadline, why) < 0, "... only once");
+}
+
+/* All drafts begin from the same CIB, as if they were made at the same time. */
+static void test_other_writers(const xmlNode *cib)
+{
+	struct cib_draft draft = draft_begin(cib);
+
+	same(commit_meta(cib, "web", "mine") + commit_meta(cib, "web", "theirs"), 0,
+		"two writers create the same set");
+	ok(cib_contains("mine") && cib_contains("theirs"), "... which has both options");
+	xml_set(find(&draft, "resources", "web"), "description", "changed");
+	xml_remove(find(&draft, "resources", "db"));
+	xml_remove(find(&draft, "constraints", "home"));
+	for (int i = 0; i < 2; i++)
+		same(draft_commit(&draft, &deadline, why), 0, "a patch is applied, also twice");
+	ok(cib_contains("changed") && !cib_contains("home"), "... with its edits");
+	ok(cib_contains("theirs") && cib_contains("ban.all"), "... and keeps those of others");
+	ok(commit_meta(cib, "db", "late") < 0, "a deleted resource cannot be changed");
+	ok(!cib_contains("\"db\""), "... and does not return");
+}
+
+int main(void)
+{
+	const xmlNode *cib = xmlDocGetRootElement(arena_own_xml(xml_read(first, strlen(first))));
+	char program[PATH_MAX];
+	int fd;
+
+	ok(!draft_patch(cib, draft_begin(cib).cib), "a draft without edits has no patch");
+	if (program_find("cibadmin", program) < 0)
+		return done();
+	fd = mkstemp(path);
+	ok(write(fd, first, strlen(first)) > 0 && close(fd) == 0, "a file is the CIB");
+	setenv("CIB_file", path, 1);
+	deadline = deadline_start(120000);
+	test_without_quorum(cib);
+	test_other_writers(cib);
+	remove_quorum();
+	unlink(path);
+	return done();
+}
