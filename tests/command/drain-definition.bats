@@ -1,9 +1,9 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: GPL-2.0-or-later
 # in: node
-# drain-definition: relevo drain, move and drill send no VM to a host that lacks its definition or its shared
-# storage, and relevo doctor finds such storage. The CIB is a file, on which crm_simulate plays the cluster, and each
-# host has its own /etc/relevo.
+# drain-definition: relevo drain, move and drill send no VM to a host that lacks its definition, its shared
+# storage or another need, and relevo doctor finds the same, and disks that two VMs share. The CIB is a file, on which
+# crm_simulate plays the cluster, and each host has its own /etc/relevo.
 # shellcheck disable=SC2016 # stand-ins have their own shell
 load ../support/node.bash
 
@@ -52,10 +52,19 @@ set_parameter() { # NAME VALUE [OPTION]
 	settle
 }
 
-# Gives both hosts a definition with this disk.
+# Gives both hosts a definition with these devices.
+use_devices() { # XML
+	echo "<domain type='qemu'><name>web</name><devices>$1</devices></domain>" | tee b/web.xml >/etc/relevo/web.xml
+}
+
 use_disk() { # ATTRIBUTE PATH
-	echo "<domain type='qemu'><name>web</name><devices><disk><source $1='$2'/></disk></devices></domain>" |
-		tee b/web.xml >/etc/relevo/web.xml
+	use_devices "<disk><source $1='$2'/></disk>"
+}
+
+add_stopped_vm() { # ID PARAMETER FILE
+	cibadmin --create --scope resources --xml-text "<primitive id='$1' class='ocf' provider='relevo' type='domain'>
+		<instance_attributes id='$1.i'><nvpair id='$1.i1' name='$2' value='$3'/></instance_attributes>
+		<meta_attributes id='$1.m'><nvpair id='$1.m1' name='target-role' value='Stopped'/></meta_attributes></primitive>"
 }
 
 # A host has what the file group.HOST says: a row of vgs for each disk, or nothing.
@@ -80,8 +89,8 @@ is_offered() {
 	[[ $output == *"cannot prompt"* ]] || fail "$output"
 }
 
-finding() { # CHECK
-	relevo doctor --timeout=60s --json | python3 -c 'import json, sys
+finding() { # CHECK [OPTION...]
+	relevo doctor --timeout=60s --json "${@:2}" | python3 -c 'import json, sys
 for one in json.load(sys.stdin)["findings"]:
     if one["check"] == sys.argv[1]: print(one["what"], "-", one["mend"])' "$1"
 }
@@ -93,6 +102,8 @@ for one in json.load(sys.stdin)["findings"]:
 	is_offered
 	echo '  [unknown]|missing|1048576|8388608|0' >>group.b
 	refused "'web'*'b'*'san' lacks a disk" drain a
+	echo '  /dev/sdb|missing|1048576|8388608|9437184' >group.b
+	refused "vgextend --restoremissing san /dev/sdb" drain a
 	echo '  /dev/sda||1048576|8388608|8912896' >group.b
 	refused "/dev/sda is smaller*rescan" move web b
 	cp group.a group.b
@@ -119,6 +130,57 @@ for one in json.load(sys.stdin)["findings"]:
 	[[ $output != *"storage of"* && $output == *"definitions on 'b' were not checked"* ]] || fail "$output"
 }
 
+@test "doctor, drain and move find a missing bridge, unless a resource creates it" {
+	use_devices "<interface type='bridge'><source bridge='br7'/></interface>"
+	set_parameter mirrors r0
+	set_parameter resource-stickiness 200 --meta
+	[[ $(finding guest-needs) == *"'a'"*web*"no interface 'br7' - create it" ]]
+	refused "'web'*'b'*no interface 'br7'" drain a
+	refused "'web'*'b'*no interface 'br7'" move web b
+	cibadmin --create --scope resources --xml-text "<primitive id='br7' class='ocf' provider='pacemaker' type='Dummy'/>"
+	cibadmin --create --scope constraints --xml-text "<rsc_colocation id='with' rsc='web' with-rsc='br7' score='INFINITY'/>"
+	set_parameter allow-migrate false --meta
+	is_offered
+}
+
+# bats test_tags=night
+@test "a drain needs the target's networks and read-only files, and says so if libvirt does not answer" {
+	use_devices "<disk device='cdrom'><source file='$PWD/tools.iso'/></disk><interface type='network'><source network='lan'/></interface>"
+	stand_in virsh 'case $* in *" uri") ;; *) exit 1 ;; esac'
+	refused "'b'*no '$PWD/tools.iso'" drain a
+	touch tools.iso
+	refused "'b'*no network 'lan'" drain a
+	stand_in virsh 'exit 1'
+	is_offered
+	[[ $output == *"networks and files on 'b' were not checked: libvirt does not answer"* ]] || fail "$output"
+}
+
+@test "doctor compares the disks of VMs under all their names, also in xl files" {
+	local name found
+	local -A disks=([lv1]=/dev/san/data [lv2]=/dev/mapper/san-data [lv3]=$PWD/inactive [img1]=$PWD/one.img [img2]=$PWD/link.img
+		[drbd1]=/dev/drbd7 [drbd2]=/dev/drbd/by-res/r7/0 [drbd3]=/dev/drbd/by-disk/vg/r7)
+	touch one.img
+	ln -s one.img link.img
+	ln -s /dev/san/data inactive
+	for name in "${!disks[@]}"; do
+		echo "<domain type='qemu'><name>$name</name><devices><disk><source file='${disks[$name]}'/></disk></devices></domain>" >"$name.xml"
+		add_stopped_vm "$name" config "$PWD/$name.xml"
+	done
+	# relevo does not fully understand a file whose disk has a script.
+	disks=([xl1]="'file:$PWD/xl.img,xvda,w'" [xl2]="'file:$PWD/xl.img,xvda,w'" [own1]="'phy:/dev/vg/own1,xvda2,w'"
+		[own2]="'script=block-iscsi,vdev=xvda,target=iqn=two'" [own3]="'script=block-iscsi,vdev=xvda,target=iqn=three'")
+	for name in "${!disks[@]}"; do
+		printf '%s\n' "name = '$name'" "bootloader = 'pygrub'" "root = '/dev/xvda2 ro'" "disk = [ ${disks[$name]} ]" >"$name.cfg"
+		add_stopped_vm "$name" xmfile "$PWD/$name.cfg"
+	done
+	cibadmin --create --scope resources --xml-text "<primitive id='r7' class='ocf' provider='relevo' type='mirror'>
+		<instance_attributes id='r7.i'><nvpair id='r7.i1' name='drbd_resource' value='r7'/></instance_attributes></primitive>"
+	stand_in drbdadm "echo '<config><resource name=\"r7\"><host name=\"a\"><volume vnr=\"0\">
+		<device minor=\"7\">/dev/drbd7</device><disk>/dev/vg/r7</disk></volume></host></resource></config>'"
+	found=$(finding guest-twin --skip=agent | while read -r _ one _ other _; do printf '%s\n' "$one" "$other" | sort | xargs; done | sort | paste -sd,)
+	[ "$found" = "drbd1 drbd2,drbd1 drbd3,drbd2 drbd3,img1 img2,lv1 lv2,lv1 lv3,lv2 lv3,xl1 xl2" ] || fail "$found"
+}
+
 # bats test_tags=night
 @test "doctor reports file systems without failover or live migration" {
 	local row
@@ -126,13 +188,13 @@ for one in json.load(sys.stdin)["findings"]:
 	use_disk file "$PWD/web.qcow2"
 	stand_in findmnt 'echo "/srv autofs rw"; echo "/srv $(cat $WORK/mount)"'
 	for row in 'nfs rw,vers=3,local_lock=none:cannot fail over' 'nfs rw,vers=3,nolock:local locks' \
-		'fuse.ceph-fuse rw:--unsafe'; do
+		'nfs4 rw,vers=4.2,soft:soft NFS mount' 'nfs4 rw,softerr,vers=4.2:soft NFS mount' 'fuse.ceph-fuse rw:--unsafe'; do
 		echo "${row%:*}" >mount
 		[[ $(finding shared-mount) == *"'/srv'"*"${row#*:}"* ]] || fail "$row"
 	done
 	set_parameter migrate_options --unsafe
 	[ -z "$(finding shared-mount)" ]
-	echo 'nfs4 rw,vers=4.2,local_lock=none' >mount
+	echo 'nfs4 rw,vers=4.2,hard,softreval,local_lock=none' >mount
 	[ -z "$(finding shared-mount)" ]
 }
 

@@ -202,6 +202,21 @@ meanwhile() { # WORD COMMANDS
 	refused "/dev/sdb is smaller" change web vda=+8M
 }
 
+@test "a host that lacks a LUN does not write the metadata of a shared group" {
+	pool "" ""
+	share_group kvm-01 kvm-02
+	touch empty.iso
+	relevo add web --iso="$WORK/empty.iso" --size=8M --volume-group=san --yes
+	plan remove web
+	mkdir real
+	mv bin/vgs real
+	stand_in vgs "case \$* in *dev_size*) echo '  [unknown]|missing|1048576|8388608|0' ;; *) exec $WORK/real/vgs \"\$@\" ;; esac"
+	refused "volume group 'san' lacks a disk" remove web
+	run -1 run_steps ^relevo_change_group # the LUN is lost after the plan was checked
+	has "$output" "volume group 'san' lacks a disk"
+	[ -e lvm/volumes/web ]
+}
+
 @test "add warns of NFS version 3 once for all hosts" {
 	pool "" ""
 	stand_in findmnt 'echo /srv nfs rw,vers=3,local_lock=none'

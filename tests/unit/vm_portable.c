@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* Which definitions tie a VM to its hosts. */
-#include "storage/vm_portable.h"
+#include "guest/vm_portable.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -3,36 +3,21 @@
 #include "guest/guest_check.h"
 
 #include <libxml/tree.h>
-#include <stdbool.h>
 #include <string.h>
 
-#include "base/cleanup.h"
-#include "base/xml.h"
 #include "cli/arena.h"
 #include "guest/guest.h"
 #include "guest/hypervisor.h"
-#include "guest/xml_edit.h"
+#include "guest/vm_needs.h"
 #include "libvirt/virt_xml.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
 
-#define XEN_SCRIPTS "/etc/xen/scripts"
-
-/*
- * For KVM, libvirt creates the tap device of a NIC even for a trial, and runs its script. So that
- * trial has no NICs.
- */
 static const char *prepare_trial(const char *definition)
 {
-	xmlDoc *document = xml_read_bare(definition, strlen(definition));
-	xmlNode *domain = document ? xmlDocGetRootElement(document) : NULL;
-	const char *text;
+	const char *trial = vm_needs_trial(definition, false);
 
-	if (domain && hypervisor_of_domain(domain) != &hypervisor_xen)
-		xml_remove_all(xml_child(domain, "devices"), "interface");
-	text = domain ? xml_dump(domain, false) : definition;
-	xmlFreeDoc(document);
-	return text;
+	return trial ? trial : definition;
 }
 
 void guest_check_definition(struct plan *plan, const struct guest *guest, const char *definition)
@@ -48,49 +33,22 @@ void guest_check_definition(struct plan *plan, const struct guest *guest, const 
 		->input = arena_printf("%s\n<!-- before -->\n%s", trial, old ? old : "");
 }
 
-static void check_interface(
-	struct commands *commands, const struct guest *guest, const xmlNode *interface)
+void guest_check_needs(struct plan *plan, const struct guest *guest, const xmlNode *domain,
+	unsigned classes, const char *refusal)
 {
-	const xmlNode *source = xml_child(interface, "source");
-	const char *script = xml_get(xml_child(interface, "script"), "path");
-	const char *bridge = xml_get(source, "bridge");
+	struct commands commands = { 0 };
 
-	if (*script && guest_hypervisor(guest) == &hypervisor_xen) {
-		shell_add(commands, "relevo_check_path %s",
-			*script == '/' ? script : arena_printf(XEN_SCRIPTS "/%s", script));
-		if (strstr(script, "openvswitch")) /* it takes BRIDGE.VLAN and BRIDGE:TRUNK */
-			bridge = arena_printf("%.*s", (int)strcspn(bridge, ".:"), bridge);
-	}
-	if (xml_is(interface, "type", "network"))
-		shell_add(commands, "relevo_check_network %s %s", guest->uri,
-			xml_get(source, "network"));
-	else if (xml_is(interface, "type", "bridge"))
-		shell_add(commands, "relevo_check_interface %s", bridge);
-	else if (xml_is(interface, "type", "direct"))
-		shell_add(commands, "relevo_check_interface %s", xml_get(source, "dev"));
+	for (const struct vm_need *need = vm_needs_of_domain(domain, guest->uri).list; need;
+		need = need->next)
+		if ((need->classes & classes) &&
+			!hypervisor_is_xen_grub(need->name)) /* add names its package */
+			shell_add(&commands, "relevo_check_need %s %s %s --bridge=NAME", need->kind,
+				need->detail, need->name);
+	if (commands.text)
+		plan_add_check(plan, guest->all, refusal, commands);
 }
 
 void guest_check_dependencies(struct plan *plan, const struct guest *guest, const xmlNode *domain)
 {
-	static const char *const boot_files[] = { "kernel", "initrd", "dtb", "loader" };
-	const xmlNode *devices = xml_child(domain, "devices");
-	const char *template = xml_get(xml_child(xml_child(domain, "os"), "nvram"), "template");
-	struct commands commands = { 0 };
-
-	xml_each (interface, devices, "interface")
-		check_interface(&commands, guest, interface);
-	for (size_t i = 0; i < ARRAY_SIZE(boot_files); i++) {
-		const char *path = xml_text(xml_child(xml_child(domain, "os"), boot_files[i]));
-
-		if (*path == '/' && !hypervisor_is_xen_grub(path)) /* add names its package */
-			shell_add(&commands, "relevo_check_path %s", path);
-	}
-	if (*template)
-		shell_add(&commands, "relevo_check_path %s", template);
-	xml_each (filesystem, devices, "filesystem")
-		if (*xml_get(xml_child(filesystem, "source"), "dir") == '/')
-			shell_add(&commands, "relevo_check_path %s",
-				xml_get(xml_child(filesystem, "source"), "dir"));
-	if (commands.text)
-		plan_add_check(plan, guest->all, "the VM could not start", commands);
+	guest_check_needs(plan, guest, domain, NEED_SETUP | NEED_FILE, "the VM could not start");
 }

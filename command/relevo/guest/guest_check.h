@@ -14,6 +14,10 @@
  */
 void guest_check_definition(struct plan *plan, const struct guest *guest, const char *definition);
 
+/* Adds the check of a <domain>'s needs that have one of these classes of guest/vm_needs.h. */
+void guest_check_needs(struct plan *plan, const struct guest *guest, const xmlNode *domain,
+	unsigned classes, const char *refusal);
+
 /* Adds the check that the hosts have the networks and files that a <domain> names, except disks. */
 void guest_check_dependencies(struct plan *plan, const struct guest *guest, const xmlNode *domain);
 

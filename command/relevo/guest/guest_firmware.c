@@ -13,11 +13,12 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "guest/guest.h"
+#include "guest/guest_check.h"
+#include "guest/vm_needs.h"
 #include "guest/xml_edit.h"
 #include "libvirt/virt_files.h"
 #include "libvirt/virt_xml.h"
 #include "remote/plan.h"
-#include "remote/shell.h"
 
 void guest_set_uefi(xmlNode *domain, bool secure_boot)
 {
@@ -87,22 +88,8 @@ enum exit_code guest_check_firmware(const char *name, const struct domain_firmwa
 
 void guest_check_firmware_hosts(struct plan *plan, const struct guest *guest, const xmlNode *domain)
 {
-	struct commands commands = shell_command(
-		"relevo_check_program %s %s", FIRMWARE_HELPER, "upgrade relevo there");
-
-	xml_each (tpm, xml_child(domain, "devices"), "tpm") {
-		const xmlNode *backend = xml_child(tpm, "backend");
-		const char *secret = xml_get(xml_child(backend, "encryption"), "secret");
-
-		if (xml_is(backend, "type", "emulator"))
-			shell_add(&commands, "relevo_check_program swtpm_setup %s",
-				"install the package swtpm-tools");
-		if (*secret)
-			shell_add(&commands, "relevo_check_secret %s %s", guest->uri, secret);
-	}
-	if (xml_is(xml_child(domain, "os"), "firmware", "efi"))
-		shell_add(&commands, "relevo_check_uefi %s", guest->uri);
-	plan_add_check(plan, guest->all, "the VM could not start with its firmware", commands);
+	guest_check_needs(
+		plan, guest, domain, NEED_FIRMWARE, "the VM could not start with its firmware");
 }
 
 const char *guest_variables_file(const xmlNode *domain)

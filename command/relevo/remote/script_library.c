@@ -25,6 +25,7 @@ static const char library[] =
 #include "command/relevo/remote/scripts/history.sh.h"
 #include "command/relevo/remote/scripts/libvirt.sh.h"
 #include "command/relevo/remote/scripts/lvm.sh.h"
+#include "command/relevo/remote/scripts/needs.sh.h"
 #include "command/relevo/remote/scripts/pacemaker.sh.h"
 #include "command/relevo/remote/scripts/pool.sh.h"
 #include "command/relevo/remote/scripts/replicas.sh.h"

@@ -77,8 +77,8 @@ static const char *lock_name(const struct shared_group *group)
 /* A step can outlive its command. It then still holds this file, which other commands test. */
 struct commands shared_group_locked(const struct shared_group *group, struct commands commands)
 {
-	return shell_command("relevo_change_group " PLAN_LOCKS "%s@%s.step %s", lock_name(group),
-		group->facts->host, commands.text);
+	return shell_command("relevo_change_group " PLAN_LOCKS "%s@%s.step %s %s", lock_name(group),
+		group->facts->host, group->is_local ? "" : group->group->name, commands.text);
 }
 
 struct plan_step *shared_group_change(
@@ -87,6 +87,9 @@ struct plan_step *shared_group_change(
 	struct words hosts =
 		group->is_local ? *words_split(group->hosts) : guest_answering_hosts(group->guest);
 
+	/* The step repeats this check, but by then earlier steps may have stopped the VM. */
+	if (!group->is_local)
+		storage_access_require_group(plan, group->facts->host, group->group->name);
 	plan_add_lock(plan, lock_name(group),
 		arena_printf("the volume group '%s'", group->group->name), words_join(&hosts, " "));
 	return plan_add_commands(plan, group->facts->host, shared_group_locked(group, run));
@@ -97,12 +100,13 @@ void shared_group_create(struct plan *plan, const struct shared_group *group, co
 {
 	const struct guest *guest = group->guest;
 	const char *path = arena_printf("/dev/%s/%s", group->group->name, name);
-	struct plan_step *step = shared_group_change(plan, group,
+	struct plan_step *step;
+
+	storage_access_require_group(plan, group->hosts, group->group->name);
+	step = shared_group_change(plan, group,
 		shell_command(
 			"lvcreate --quiet --yes --activate n --zero n --setautoactivation n --addtag %s --size %lldM --name %s %s",
 			tag, (size + (1 << 20) - 1) >> 20, name, group->group->name));
-
-	storage_access_require_group(plan, group->hosts, group->group->name);
 	step->undo =
 		shared_group_locked(group, shell_command("relevo_remove_volume %s %s", path, tag));
 	if (!group->is_local) {

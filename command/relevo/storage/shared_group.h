@@ -35,7 +35,8 @@ const char *shared_group_of_resource(const xmlNode *primitive);
 /* Refuses a group whose activation lvmlockd or such a resource controls. */
 enum exit_code shared_group_check_unmanaged(const struct shared_group *group);
 
-/* Adds a step that changes the metadata, and makes the plan take the lock. */
+/* Adds a step that changes the metadata, and makes the plan take the lock. The step fails on a host
+ * that lacks a disk of the group. */
 struct plan_step *shared_group_change(
 	struct plan *plan, const struct shared_group *group, struct commands run);
 

@@ -8,32 +8,43 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/host_name.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cluster/allow_list.h"
+#include "guest/definition_path.h"
 #include "guest/host_list.h"
+#include "guest/hypervisor.h"
+#include "guest/vm_needs.h"
 #include "remote/reply.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "remote/volume.h"
-#include "storage/vm_needs.h"
 
-#define WARN_MS 10000
+#define WARN_MS       10000
+#define DEFINITION_MS 10000
+#define WRITER_MS     30000
 
-/* Lines "KIND NAME" for relevo_survey_storage. */
-struct requirements {
-	struct words needed, advised;
+/* The needs that one host checks in one call of relevo_check_needs. */
+struct query {
+	const char *host;
+	struct words lines;
+	struct host_call call;
+	struct query *next;
 };
 
-struct survey {
-	struct storage_access *questions;
-	struct requirements *requirements; /* for each question */
-	int count;
-	struct words hosts;
-	struct host_call *calls; /* for each host */
-	struct words *inputs;    /* for each host, the lines of its present call */
+enum verdict { NEED_MET, NEED_UNMET, NEED_UNCHECKED };
+
+struct answer {
+	enum verdict verdict;
+	const char *text; /* the output of the check, or why the check was not made */
+};
+
+/* The lines for one question, by the part of the answer that they decide. */
+struct requirements {
+	struct words storage, other, advised;
 };
 
 /* Returns the position of the word. */
@@ -44,6 +55,78 @@ static int find_or_add(struct words *list, const char *word)
 			return i;
 	words_add(list, word);
 	return list->count - 1;
+}
+
+static struct query *find_query(struct query **queries, const char *host)
+{
+	while (*queries && strcmp((*queries)->host, host) != 0)
+		queries = &(*queries)->next;
+	if (!*queries) {
+		*queries = arena_alloc(sizeof(**queries));
+		(*queries)->host = host;
+	}
+	return *queries;
+}
+
+static const char *format_need(const char *kind, const char *name)
+{
+	return arena_printf("%s - %s", kind, name);
+}
+
+static void add_need(struct query **queries, const char *host, const char *line)
+{
+	find_or_add(&find_query(queries, host)->lines, line);
+}
+
+static void add_needs(struct query **queries, const char *host, const struct words *lines)
+{
+	for (int i = 0; i < lines->count; i++)
+		add_need(queries, host, lines->word[i]);
+}
+
+static void run_queries(const char *self, struct query *queries, const struct deadline *deadline)
+{
+	struct host_call *calls;
+	int count = 0;
+
+	for (const struct query *query = queries; query; query = query->next)
+		count++;
+	if (!count)
+		return;
+	calls = arena_alloc((size_t)count * sizeof(*calls));
+	count = 0;
+	for (const struct query *query = queries; query; query = query->next)
+		calls[count++] = (struct host_call){ .host = query->host,
+			.commands = shell_command("relevo_check_needs"),
+			.input = arena_printf("%s\n", words_join(&query->lines, "\n")) };
+	host_call_all(self, calls, count, deadline);
+	for (struct query *query = queries; query; query = query->next, calls++) {
+		query->call = *calls;
+		arena_own(calls->text);
+	}
+}
+
+/* Parses the reply of relevo_check_needs. The answers that precede a failure of the call count. */
+static struct answer read_answer(struct query *queries, const char *host, const char *line)
+{
+	struct query *query = find_query(&queries, host);
+	size_t size;
+	const char *part = reply_part(
+		query->call.text, arena_printf("need-%d", find_or_add(&query->lines, line)), &size);
+	const char *text = memchr(part, '\n', size);
+	int status = atoi(part);
+
+	/* A call that has failed may have been interrupted within its last part. */
+	if (!text || (query->call.status && !part[size]))
+		return (struct answer){ NEED_UNCHECKED,
+			query->call.status ? query->call.why : "its storage hangs" };
+	while (part + size > text + 1 && part[size - 1] == '\n')
+		size--;
+	text = arena_printf("%.*s", (int)(part + size - text - 1), text + 1);
+	if (status == 0)
+		return (struct answer){ NEED_MET, text };
+	return (struct answer){ status == PLAN_UNCHECKED ? NEED_UNCHECKED : NEED_UNMET,
+		*text ? text : arena_printf("the check '%s' fails", line) };
 }
 
 static bool has_migrate_option(const xmlNode *vm, const char *option)
@@ -58,187 +141,221 @@ static bool needs_files_in_advance(const xmlNode *vm)
 	       !vm_needs_file_provider(vm);
 }
 
-bool storage_access_applies(const xmlNode *primitive)
+bool storage_access_applies(const xmlNode *vm)
 {
-	const char *path = cib_parameter(primitive, "config");
-
-	if (!cib_is_agent(primitive, guest_agents) || *path != '/' || strchr(path, '\n'))
-		return false;
-	return *cib_parameter(primitive, "volume_group") ? !vm_needs_other_resources(primitive)
-							 : needs_files_in_advance(primitive);
+	return *cib_parameter(vm, "volume_group") ? !vm_needs_other_resources(vm)
+						  : needs_files_in_advance(vm);
 }
 
-static void require(struct words *list, const char *kind, const char *name)
+static void add_drawbacks(struct words *lines, const char *path, bool is_live)
 {
-	words_add(list, arena_printf("%s %s", kind, name));
+	words_add(lines, format_need("locks", path));
+	words_add(lines, format_need("errors", path));
+	if (is_live)
+		words_add(lines, format_need("migration", path));
 }
 
 /* A host in a fixed list may have its own copy of a file, or be the server of the others. */
-static struct requirements list_requirements(
-	const struct storage_access *question, const char *definition)
+static void list_storage(const struct storage_access *question, const struct vm_needs *needs,
+	struct requirements *ret)
 {
-	const xmlNode *vm = question->vm, *list = host_list_find(vm);
+	const xmlNode *vm = question->vm;
 	const char *group = cib_parameter(vm, "volume_group");
-	bool is_pool = list && host_list_kind(list) == HOST_LIST_POOL;
-	struct vm_needs needs = vm_needs_read(vm, definition);
-	struct requirements found = { 0 };
+	bool is_pool = allow_list_is_pool(allow_list_find(vm));
 
 	if (*group && !strchr(group, '\n'))
-		require(&found.needed, "group", group);
+		words_add(&ret->storage, format_need("group", group));
 	if (*group && question->is_live && !allow_list_local_host(vm))
-		require(&found.needed, "hook", question->host);
-	for (int i = 0; is_pool && i < needs.groups.count; i++)
-		require(&found.needed, "group", needs.groups.word[i]);
+		words_add(&ret->storage, format_need("hook", question->host));
+	for (int i = 0; is_pool && i < needs->groups.count; i++)
+		words_add(&ret->storage, format_need("group", needs->groups.word[i]));
 	if (!needs_files_in_advance(vm))
-		return found;
-	for (int i = 0; i < needs.files.count; i++) {
-		const char *file = needs.files.word[i];
-
-		require(&found.needed, is_pool ? "shared" : "present", file);
+		return;
+	for (int i = 0; i < needs->files.count; i++) {
+		words_add(&ret->storage,
+			format_need(is_pool ? "shared" : "present", needs->files.word[i]));
 		if (question->wants_drawbacks)
-			require(&found.advised, "locks", file);
-		if (question->wants_drawbacks && question->is_live &&
-			!has_migrate_option(vm, "--unsafe"))
-			require(&found.advised, "migration", file);
+			add_drawbacks(&ret->advised, needs->files.word[i],
+				question->is_live && !has_migrate_option(vm, "--unsafe"));
 	}
+}
+
+/* What a resource of the cluster may provide exists only where that resource runs. */
+static struct requirements list_requirements(const struct storage_access *question)
+{
+	const xmlNode *vm = question->vm;
+	const struct vm_needs needs = vm_needs_of(vm, question->definition);
+	struct requirements found = { 0 };
+	unsigned classes = 0;
+
+	if (storage_access_applies(vm))
+		list_storage(question, &needs, &found);
+	if (!needs.list || definition_path_has_rules(vm)) /* this host may use another file */
+		return found;
+	if (vm_needs_select(&needs, NEED_SETUP | NEED_FIRMWARE).count &&
+		!vm_needs_network_provider(vm))
+		classes |= NEED_SETUP | NEED_FIRMWARE;
+	if (vm_needs_select(&needs, NEED_FILE | NEED_MEDIUM).count && !vm_needs_file_provider(vm))
+		classes |= NEED_FILE | (has_migrate_option(vm, "--copy-storage") ? 0 : NEED_MEDIUM);
+	found.other = vm_needs_select(&needs, classes);
 	return found;
 }
 
-/* Calls the hosts that have input. The questions about one that fails stay unchecked. */
-static void call_hosts(struct survey *survey, const char *self, struct commands commands,
+/* The line that fetches a VM's definition, or NULL if there is nothing to fetch. */
+static const char *find_definition_need(const struct storage_access *question)
+{
+	const char *path = hypervisor_resource_file(question->vm);
+
+	if (question->state != DEFINITION_UNKNOWN || *path != '/' || strchr(path, '\n'))
+		return NULL;
+	return format_need("config", path);
+}
+
+static void fetch_definitions(const char *self, struct storage_access questions[], int count,
 	const struct deadline *deadline)
 {
-	struct host_call *calls = arena_alloc((size_t)survey->hosts.count * sizeof(*calls));
-	int count = 0;
+	const struct deadline slice = deadline_slice(deadline, DEFINITION_MS);
+	struct query *queries = NULL;
 
-	for (int i = 0; i < survey->hosts.count; i++)
-		if (survey->inputs[i].count)
-			calls[count++] = (struct host_call){ .host = survey->hosts.word[i],
-				.commands = commands,
-				.input = arena_printf(
-					"%s\n", words_join(&survey->inputs[i], "\n")) };
-	host_call_all(self, calls, count, deadline);
-	for (int i = 0; i < count; i++) {
-		struct host_call *kept = &survey->calls[find_or_add(&survey->hosts, calls[i].host)];
+	for (int i = 0; i < count; i++)
+		if (find_definition_need(&questions[i]))
+			add_need(&queries, questions[i].host, find_definition_need(&questions[i]));
+	run_queries(self, queries, &slice);
+	for (struct storage_access *question = questions; question < questions + count;
+		question++) {
+		const char *line = find_definition_need(question), *text;
+		struct answer answer;
 
-		free(kept->text);
-		*kept = calls[i];
-	}
-	for (int i = 0; i < survey->count; i++) {
-		struct storage_access *question = &survey->questions[i];
-		const struct host_call *call =
-			&survey->calls[find_or_add(&survey->hosts, question->host)];
-
-		if (!call->status || question->unchecked)
+		if (!line)
 			continue;
-		question->unchecked = arena_printf("%s", call->why);
-		question->is_late = deadline_left(deadline) <= 0;
+		answer = read_answer(queries, question->host, line);
+		if (answer.verdict == NEED_UNCHECKED) {
+			question->unchecked = answer.text;
+			continue;
+		}
+		text = answer.text + strcspn(answer.text, "\n");
+		question->mount = arena_printf("%.*s", (int)(text - answer.text), answer.text);
+		question->state =
+			answer.verdict == NEED_MET ? DEFINITION_PRESENT : DEFINITION_MISSING;
+		if (*text && !question->wants_only_definition)
+			question->definition = vm_definition_read(
+				text + 1, strlen(text + 1), xml_get(question->vm, "id"));
 	}
 }
 
-/* The part of a host's reply that belongs to a line of its input, or "". */
-static const char *find_answer(
-	struct survey *survey, const char *host, const char *part, const char *line)
+/* The reasons why needs are not met, each once. Records in the question if one is unchecked. */
+static struct words list_failures(
+	struct query *queries, struct storage_access *question, const struct words *lines)
 {
-	int number = find_or_add(&survey->hosts, host);
-	size_t size;
-	const char *text = reply_part(survey->calls[number].text,
-		arena_printf("%s-%d", part, find_or_add(&survey->inputs[number], line)), &size);
+	struct words reasons = { 0 };
 
-	while (size && text[size - 1] == '\n')
-		size--;
-	return arena_printf("%.*s", (int)size, text);
-}
+	for (int i = 0; i < lines->count; i++) {
+		const struct answer answer = read_answer(queries, question->host, lines->word[i]);
 
-static void add_input(struct survey *survey, const char *host, const struct words *lines)
-{
-	for (int i = 0; i < lines->count; i++)
-		find_or_add(&survey->inputs[find_or_add(&survey->hosts, host)], lines->word[i]);
-}
-
-static void read_requirements(
-	struct survey *survey, const char *self, const struct deadline *deadline)
-{
-	struct storage_access *questions = survey->questions;
-
-	for (int i = 0; i < survey->count; i++)
-		find_or_add(&survey->inputs[find_or_add(&survey->hosts, questions[i].host)],
-			cib_parameter(questions[i].vm, "config"));
-	call_hosts(survey, self, shell_command("relevo_show_definitions"), deadline);
-	for (int i = 0; i < survey->count; i++)
-		if (!questions[i].unchecked)
-			survey->requirements[i] = list_requirements(
-				&questions[i], find_answer(survey, questions[i].host, "definition",
-						       cib_parameter(questions[i].vm, "config")));
-}
-
-static void read_answer(struct survey *survey, int number)
-{
-	struct storage_access *question = &survey->questions[number];
-	const struct requirements *asked = &survey->requirements[number];
-
-	for (int i = 0; i < asked->needed.count && !question->problem; i++) {
-		const char *reason =
-			find_answer(survey, question->host, "failure", asked->needed.word[i]);
-
-		question->problem = *reason ? reason : NULL;
+		if (answer.verdict == NEED_UNMET)
+			find_or_add(&reasons, answer.text);
+		else if (answer.verdict == NEED_UNCHECKED && !question->unchecked)
+			question->unchecked = answer.text;
 	}
-	for (int i = 0; i < asked->advised.count; i++) {
-		const char *reason =
-			find_answer(survey, question->host, "failure", asked->advised.word[i]);
+	return reasons;
+}
 
-		if (*reason)
-			find_or_add(&question->drawbacks, reason);
-	}
+static const char *first_word(struct words list)
+{
+	return list.count ? list.word[0] : NULL;
 }
 
 void storage_access_ask(const char *self, struct storage_access questions[], int count,
 	const struct deadline *deadline)
 {
-	struct survey survey = { .questions = questions, .count = count };
+	struct requirements *asked = arena_alloc((size_t)(count + 1) * sizeof(*asked));
+	struct query *queries = NULL;
 
-	if (!count)
-		return;
-	survey.requirements = arena_alloc((size_t)count * sizeof(*survey.requirements));
-	survey.calls = arena_alloc((size_t)count * sizeof(*survey.calls));
-	survey.inputs = arena_alloc((size_t)count * sizeof(*survey.inputs));
-	read_requirements(&survey, self, deadline);
-	memset(survey.inputs, 0, (size_t)count * sizeof(*survey.inputs));
+	fetch_definitions(self, questions, count, deadline);
 	for (int i = 0; i < count; i++) {
-		add_input(&survey, questions[i].host, &survey.requirements[i].needed);
-		add_input(&survey, questions[i].host, &survey.requirements[i].advised);
+		if (questions[i].state == DEFINITION_UNKNOWN || questions[i].wants_only_definition)
+			continue;
+		asked[i] = list_requirements(&questions[i]);
+		add_needs(&queries, questions[i].host, &asked[i].storage);
+		add_needs(&queries, questions[i].host, &asked[i].advised);
 	}
-	call_hosts(&survey, self, shell_command("relevo_survey_storage"), deadline);
+	/* These come last, because only the checks of storage notice that it hangs. */
 	for (int i = 0; i < count; i++)
-		if (!questions[i].unchecked)
-			read_answer(&survey, i);
-	for (int i = 0; i < survey.hosts.count; i++)
-		free(survey.calls[i].text);
+		add_needs(&queries, questions[i].host, &asked[i].other);
+	run_queries(self, queries, deadline);
+	for (int i = 0; i < count; i++) {
+		struct storage_access *question = &questions[i];
+
+		question->problem = first_word(list_failures(queries, question, &asked[i].storage));
+		question->lack = first_word(list_failures(queries, question, &asked[i].other));
+		question->drawbacks = list_failures(queries, question, &asked[i].advised);
+		question->is_late = question->unchecked && deadline_left(deadline) <= 0;
+	}
+}
+
+/* Returns NULL, or why this host does not meet the need or cannot check it. */
+static const char *check_here(const char *self, const char *line)
+{
+	const struct deadline deadline = deadline_in(WRITER_MS);
+	struct query *queries = NULL;
+	struct answer answer;
+
+	add_need(&queries, self, line);
+	run_queries(self, queries, &deadline);
+	answer = read_answer(queries, self, line);
+	return answer.verdict == NEED_MET ? NULL : answer.text;
+}
+
+/*
+ * Outside a pool, a local directory may be intended: this host may have its own copy, or be the
+ * server of the others. But it is neither if it lacks a file that another host has on a shared
+ * mount.
+ */
+static const char *check_fixed_writer(
+	const struct words *holders, const char *self, const char *path)
+{
+	const struct deadline deadline = deadline_in(WARN_MS);
+	const char *line = format_need("shared", path), *reason = NULL;
+	struct query *queries = NULL;
+
+	if (check_here(self, format_need("present", path)))
+		reason = check_here(self, format_need("directory", path));
+	for (int i = 0; reason && i < holders->count; i++)
+		if (!host_name_equal(holders->word[i], self))
+			add_need(&queries, holders->word[i], line);
+	run_queries(self, queries, &deadline);
+	for (const struct query *query = queries; query; query = query->next) {
+		const struct answer answer = read_answer(queries, query->host, line);
+
+		if (answer.verdict == NEED_MET)
+			return reason;
+		if (answer.verdict == NEED_UNCHECKED)
+			cli_report("note",
+				"whether '%s' has '%s' on shared storage was not checked: %s",
+				query->host, path, answer.text);
+	}
+	return NULL;
 }
 
 const char *storage_access_check_writer(const xmlNode *vm, const char *self, const char *path)
 {
-	const xmlNode *list = host_list_find(vm);
+	const xmlNode *list = allow_list_find(vm);
 	const struct words holders = host_list_holders(vm);
-	struct commands check = { 0 };
+	bool is_pool = allow_list_is_pool(list);
 	struct volume_id volume;
-	char why[REASON_MAX];
 
 	if (list && !words_contain(&holders, self))
 		return arena_printf("'%s' is not a host of '%s' (run the command on one of: %s)",
 			self, xml_get(vm, "id"), words_join(&holders, ", "));
-	if (!storage_access_applies(vm) || allow_list_local_host(vm))
+	if (!storage_access_applies(vm) || allow_list_local_host(vm) || strchr(path, '\n'))
 		return NULL;
 	if (volume_parse(path, &volume) &&
-		(allow_list_is_pool(list) ||
-			strcmp(volume.group, cib_parameter(vm, "volume_group")) == 0))
-		check = shell_command("relevo_reach_group %s", volume.group);
-	else if (strncmp(path, "/dev/", 5) != 0 && allow_list_is_pool(list) &&
-		 needs_files_in_advance(vm))
-		check = shell_command("relevo_reach_directory %s", path);
-	if (!check.text || arena_own(host_run(self, self, check, 30000, why)))
+		(is_pool || strcmp(volume.group, cib_parameter(vm, "volume_group")) == 0))
+		return check_here(self, format_need("group", volume.group));
+	if (strncmp(path, "/dev/", 5) == 0 || !needs_files_in_advance(vm))
 		return NULL;
-	return arena_printf("%s", why);
+	return is_pool ? check_here(self, format_need("directory", path))
+		       : check_fixed_writer(&holders, self, path);
 }
 
 void storage_access_require_group(struct plan *plan, const char *hosts, const char *group)
@@ -246,7 +363,9 @@ void storage_access_require_group(struct plan *plan, const char *hosts, const ch
 	struct commands check = shell_command("relevo_reach_group %s", group);
 
 	for (const struct plan_check *other = plan->checks; other; other = other->next)
-		if (strcmp(other->run.text, check.text) == 0)
+		if (strcmp(other->run.text, check.text) == 0 &&
+			(strcmp(other->hosts, hosts) == 0 ||
+				words_contain(words_split(other->hosts), hosts)))
 			return;
 	plan_add_check(plan, hosts, "the shared storage is incomplete", check);
 }
@@ -267,27 +386,27 @@ void storage_access_plan_hook(struct plan *plan, const xmlNode *cib, const char 
 
 void storage_access_warn(const char *self, const struct words *hosts, const char *directory)
 {
-	struct host_call *calls = arena_alloc((size_t)hosts->count * sizeof(*calls));
-	struct deadline deadline = deadline_in(WARN_MS);
-	struct words drawbacks = { 0 };
+	const struct deadline deadline = deadline_in(WARN_MS);
+	struct words *found = arena_alloc((size_t)(hosts->count + 1) * sizeof(*found));
+	struct words lines = { 0 }, drawbacks = { 0 };
+	struct query *queries = NULL;
 
+	add_drawbacks(&lines, directory, true);
 	for (int i = 0; i < hosts->count; i++)
-		calls[i] = (struct host_call){ .host = hosts->word[i],
-			.commands = shell_command("relevo_warn_of_mounts %s", ""),
-			.input = arena_printf("%s\n", directory) };
-	host_call_all(self, calls, hosts->count, &deadline);
-	for (int i = 0; i < hosts->count; i++)
-		for (const char *line = calls[i].text, *end; (end = strchr(line, '\n'));
-			line = end + 1)
-			find_or_add(&drawbacks, arena_printf("%.*s", (int)(end - line), line));
+		add_needs(&queries, hosts->word[i], &lines);
+	run_queries(self, queries, &deadline);
+	for (int i = 0; i < hosts->count; i++) {
+		found[i] = list_failures(
+			queries, &(struct storage_access){ .host = hosts->word[i] }, &lines);
+		for (int j = 0; j < found[i].count; j++)
+			find_or_add(&drawbacks, found[i].word[j]);
+	}
 	for (int i = 0; i < drawbacks.count; i++) {
 		struct words affected = { 0 };
 
 		for (int j = 0; j < hosts->count; j++)
-			if (strstr(calls[j].text, drawbacks.word[i]))
+			if (words_contain(&found[j], drawbacks.word[i]))
 				words_add(&affected, hosts->word[j]);
 		cli_report("warning", "on %s: %s", words_join(&affected, ", "), drawbacks.word[i]);
 	}
-	for (int i = 0; i < hosts->count; i++)
-		free(calls[i].text);
 }

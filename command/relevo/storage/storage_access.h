@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Whether a host reaches the shared storage of a VM. The cluster does not know, because no resource
- * stands for that storage. The checks are in scripts/shared_storage.sh, which relevo join uses too.
+ * Whether a host can run a VM, and reaches its shared storage. The cluster does not know, because
+ * no resource stands for a VM's definition, networks or storage. guest/vm_needs.h lists what is
+ * checked.
  */
 #ifndef RELEVO_STORAGE_ACCESS_H
 #define RELEVO_STORAGE_ACCESS_H
@@ -11,26 +12,36 @@
 
 #include "base/deadline.h"
 #include "cli/words.h"
+#include "guest/vm_definition.h"
 #include "remote/plan.h"
+
+enum definition_state { DEFINITION_UNKNOWN, DEFINITION_MISSING, DEFINITION_PRESENT };
 
 struct storage_access {
 	const xmlNode *vm;
 	const char *host;
 	bool is_live;         /* it is to arrive by a live migration */
 	bool wants_drawbacks; /* of its file systems */
+	bool wants_only_definition;
+
+	/* The host's own definition, which is fetched unless the caller has set these. */
+	enum definition_state state;
+	const struct vm_definition *definition; /* NULL if it is missing or invalid */
+	const char *mount; /* the mount point below which a fetched definition is, or would be */
 
 	/* The answer. Each text is in the arena, and ends with its remedy. */
-	const char *problem;    /* why the VM cannot run there, or NULL */
+	const char *problem;    /* why the host does not reach the VM's shared storage, or NULL */
+	const char *lack;       /* what else keeps the VM from running there, or NULL */
 	struct words drawbacks; /* it runs, but may not fail over or migrate */
-	const char *unchecked;  /* why the host has given no answer, or NULL */
+	const char *unchecked;  /* why the answer is incomplete, or NULL */
 	bool is_late;           /* that is because the time has run out */
 };
 
-/* False if it is no VM, or if DRBD or other resources provide its disks. */
-bool storage_access_applies(const xmlNode *primitive);
+/* True if the VM may be on shared storage, because neither DRBD nor other resources provide its
+ * disks. */
+bool storage_access_applies(const xmlNode *vm);
 
-/* Answers questions about VMs to which it applies. It calls each host twice, and all in parallel.
- */
+/* Asks all hosts in parallel, first for the definitions, and then for what those need. */
 void storage_access_ask(const char *self, struct storage_access questions[], int count,
 	const struct deadline *deadline);
 

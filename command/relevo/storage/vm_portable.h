@@ -1,18 +1,3 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Whether the settings and devices of a libvirt domain mean the same on every host. Pure. */
-#ifndef RELEVO_VM_PORTABLE_H
-#define RELEVO_VM_PORTABLE_H
-
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-/* Does not judge disks, interfaces and firmware, for which vm_needs.h lists what a host needs. */
-bool vm_is_portable(const xmlNode *domain);
-
-/* True if any host can listen on this address. */
-bool vm_is_common_address(const char *address);
-
-/* True for a device whose other end is a terminal, a file or a socket of the host. */
-bool vm_is_character_device(const xmlNode *device);
-
-#endif
+/* The former place of guest/vm_portable.h. */
+#include "guest/vm_portable.h"

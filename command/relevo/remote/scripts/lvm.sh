@@ -175,13 +175,16 @@ relevo_hide_drbd_from_lvm() (
 	relevo_lvm_ignores_drbd || relevo_fail "LVM does not accept the global_filter in $file: see lvmconfig --validate"
 )
 
-# LOCK COMMANDS: changes the metadata of a shared volume group. Each host must see the result.
+# LOCK GROUP COMMANDS: changes the metadata of a shared volume group. Each host must see the result.
+# lvremove and lvchange also work while this host lacks a disk, and then mark the disk as missing for
+# all hosts. GROUP is empty for a group that no other host uses.
 relevo_change_group() (
 	relevo_create_lock "$1"
 	exec 8<>"$1"
 	flock -w 60 8
 	export LVM_SUPPRESS_FD_WARNINGS=1
-	eval "$2"
+	[ -z "$2" ] || relevo_reach_group "$2" >/dev/null
+	eval "$3"
 	relevo_flush_lvm
 )
 

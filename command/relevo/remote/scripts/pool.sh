@@ -35,17 +35,10 @@ relevo_check_held_vms() (
 	[ -z "$changed" ] || relevo_fail "'$changed' was written or deleted after this command had read it (repeat the command)"
 )
 
-# PATH: succeeds for a file on a network or cluster file system.
-relevo_check_shared_file() (
-	[ -e "$1" ] || relevo_fail "there is no '$1' (mount its file system)" || exit
-	[ "$(relevo_classify_file_system "$1")" = shared ] || relevo_fail "'$1' is on a local file system (mount the shared one)"
-)
-
 # Prints those of the lines "shared PATH" and "path PATH" on standard input that hold on this host.
 relevo_list_present_paths() (
 	while IFS=' ' read -r kind path; do
-		[ -e "$path" ] || continue
-		[ "$kind" = path ] || relevo_check_shared_file "$path" 2>/dev/null || continue
+		relevo_check_need "$kind" - "$path" 2>/dev/null </dev/null || continue
 		printf '%s %s\n' "$kind" "$path"
 	done
 )
@@ -118,21 +111,8 @@ relevo_await_marks() (
 # MARK DISK: only the mark is proof. The type of the file system just explains why it is missing.
 relevo_check_marked_disk() (
 	if directory=$(relevo_disk_directory "$2") && grep -qsxF "$directory$1" "$(relevo_seen_marks)"; then exit 0; fi
-	relevo_check_shared_file "$2" || exit
+	relevo_reach_file shared "$2" || exit
 	relevo_fail "it does not see the mark of the VM's hosts in '$directory', so that may be a copy (mount the same export)"
-)
-
-# UUID NAME
-relevo_check_group() (
-	uuid=$(relevo_reach_group "$2") || exit
-	[ "$uuid" = "$1" ] || relevo_fail "its volume group '$2' has another UUID, so it is not the shared one"
-)
-
-# PATH: the backing files and data files of an image. Only QEMU can check a layer that is a URL.
-relevo_check_layers() (
-	relevo_image_layers '' "$1" | sed -n '1d; /^\//p' | while IFS= read -r layer; do
-		[ -e "$layer" ] || relevo_fail "there is no '$layer', on which '$1' is based (copy it there)" || exit
-	done
 )
 
 # SOURCE TARGET ARCHIVE: stores the files whose paths are on standard input in an archive on TARGET.
@@ -169,24 +149,6 @@ relevo_install_files() (
 	sync --file-system /etc /var/lib
 )
 
-# KIND WORD REST: one line of relevo_admit_host.
-relevo_check_requirement() (
-	case $1 in
-	missing) relevo_fail "$3" ;;
-	group) relevo_check_group "$2" "$3" ;;
-	activation) relevo_enable_shared_volumes ;;
-	shared) relevo_check_shared_file "$3" ;;
-	marked) relevo_check_marked_disk "$2" "$3" ;;
-	path) relevo_check_path "$3" ;;
-	layers) relevo_check_layers "$3" ;;
-	interface) [ -e "/sys/class/net/$3" ] || relevo_fail "there is no interface '$3' (create it)" ;;
-	network) relevo_check_network "$2" "$3" ;;
-	filter) relevo_check_filter "$2" "$3" ;;
-	secret) relevo_check_secret "$2" "$3" ;;
-	definition) printf '%s\n' "$3" | relevo_check_definition "$2" ;;
-	esac
-)
-
 # HOST: lets resources run on this host if it meets their requirements, and names the others. For each
 # resource, standard input has lines "KIND WORD REST": its requirements, and then "allow ID CONSTRAINTS",
 # which may follow "lift - ID" with a ban or vacancy to delete. A common requirement is checked once.
@@ -207,7 +169,9 @@ relevo_admit_host() (
 		*)
 			[ -z "$reason" ] || continue
 			case $met in *"$newline$kind $word $rest$newline"*) continue ;; esac
-			if said=$(relevo_check_requirement "$kind" "$word" "$rest" 2>&1 >/dev/null </dev/null); then
+			check=relevo_check_need
+			[ "$kind" != activation ] || check=relevo_enable_shared_volumes
+			if said=$($check "$kind" "$word" "$rest" 2>&1 >/dev/null </dev/null); then
 				[ "$kind" = definition ] || met="$met$newline$kind $word $rest$newline"
 			else
 				reason=${said##*"$newline"}

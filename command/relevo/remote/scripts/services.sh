@@ -254,20 +254,3 @@ relevo_pass_messages() (
 	[ -z "$error" ] || printf '%s\n' "$error"
 	exit "$status"
 )
-
-# FILE...: prints "present FILE" or "missing FILE" for each, then a tab, and the mount point of the
-# file system on which the file is or would be. Only root can tell that a file is missing.
-relevo_show_presence() (
-	for file; do
-		path=$(readlink -m -- "$file")
-		while [ -n "$path" ] && [ ! -e "$path" ]; do
-			path=${path%/*}
-		done
-		mount=$(findmnt --noheadings --first-only --output TARGET --target "${path:-/}")
-		if [ -s "$file" ]; then
-			printf 'present %s\t%s\n' "$file" "${mount:-/}"
-		elif [ "$(id -u)" = 0 ]; then
-			printf 'missing %s\t%s\n' "$file" "${mount:-/}"
-		fi
-	done
-)

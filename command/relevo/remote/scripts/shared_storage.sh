@@ -38,13 +38,18 @@ relevo_reach_group() (
 		relevo_fail "LVM does not answer about volume group '$1' (check the paths to its disks)" || exit 124
 	fi
 	small=$(printf '%s\n' "$disks" | tr -d ' ' | awk -F'|' 'NF == 5 && $3 + $4 > $5 { print $1; exit }')
+	# A host that writes the metadata while it lacks a disk marks the disk as missing for all hosts.
+	missing=$(printf '%s\n' "$disks" | tr -d ' ' | awk -F'|' '$2 == "missing" { print $1 }')
 	# vgimportdevices would write the metadata of the group, without the lock that relevo takes for that.
 	also=
 	! relevo_lvm_has_devices_file || also=", and run lvmdevices --adddev with each disk or multipath device"
 	if [ -z "$uuid" ]; then
 		relevo_fail "there is no volume group '$1' (connect its disks$also)"
-	elif printf '%s\n' "$disks" | grep -q '| *missing *|'; then
+	elif printf '%s\n' "$missing" | grep -q '^[^/]'; then
 		relevo_fail "volume group '$1' lacks a disk (connect it$also; pvs shows which)"
+	elif [ -n "$missing" ]; then
+		disk=$(printf '%s\n' "$missing" | head -n 1)
+		relevo_fail "volume group '$1' has $disk marked as missing, although it is connected (run vgextend --restoremissing $1 $disk on one host; vgreduce --removemissing would delete volumes)"
 	elif [ -n "$small" ]; then
 		relevo_fail "disk $small is smaller than volume group '$1' expects (rescan it, and resize its multipath device)"
 	elif duplicate=$(relevo_find_duplicate_disk "$1") && [ -n "$duplicate" ]; then
@@ -60,8 +65,8 @@ relevo_reach_file() (
 		relevo_fail "the file system of '$2' does not answer (check the connection to its server)" || exit 124
 	elif [ ! -e "$2" ]; then
 		relevo_fail "there is no '$2' (mount or connect its storage)"
-	elif [ "$1" = shared ]; then
-		relevo_check_shared_file "$2"
+	elif [ "$1" = shared ] && [ "$(relevo_classify_file_system "$2")" != shared ]; then
+		relevo_fail "'$2' is on a local file system (mount the shared one)"
 	fi
 )
 
@@ -72,11 +77,6 @@ relevo_find_existing() (
 		path=${path%/*}
 	done
 	printf '%s\n' "${path:-/}"
-)
-
-# PATH: a disk that may have been deleted is, or would be created, on a shared file system.
-relevo_reach_directory() (
-	relevo_reach_file shared "$(relevo_find_existing "$1")"
 )
 
 # PATH: prints the mount point, type and options of its file system, which may cover an automount point.
@@ -101,6 +101,16 @@ relevo_check_file_locks() (
 	esac
 )
 
+# PATH: a soft NFS mount gives up on a request after a timeout, and QEMU passes the error to the VM.
+relevo_check_file_errors() (
+	mount=$(relevo_find_mount "$1")
+	case ${mount#* }, in
+	nfs*,soft,* | nfs*,softerr,*)
+		relevo_fail "'${mount%% *}' is a soft NFS mount, so its VMs get I/O errors when the server pauses (mount it with hard)"
+		;;
+	esac
+)
+
 # PATH: libvirt has its own list of shared file systems.
 relevo_check_file_migration() (
 	mount=$(relevo_find_mount "$1")
@@ -117,50 +127,10 @@ relevo_check_file_migration() (
 # PREFIX: prints each drawback of the file systems whose paths are on standard input, once.
 relevo_warn_of_mounts() (
 	while IFS= read -r path; do
-		relevo_check_file_locks "$path" 2>&1 || :
-		relevo_check_file_migration "$path" 2>&1 || :
+		for kind in locks errors migration; do
+			relevo_check_need $kind - "$path" 2>&1 </dev/null || :
+		done
 	done | sort -u | while IFS= read -r line; do
 		printf '%s%s\n' "$1" "$line"
-	done
-)
-
-# KIND NAME: one line of relevo_survey_storage.
-relevo_check_storage() (
-	case $1 in
-	group) relevo_reach_group "$2" ;;
-	shared | present) relevo_reach_file "$1" "$2" ;;
-	hook)
-		[ -x "$(relevo_libvirt_hook)" ] ||
-			relevo_fail "libvirt lacks the hook that activates shared volumes (on another host, run relevo join $2)"
-		;;
-	locks) relevo_check_file_locks "$2" ;;
-	migration) relevo_check_file_migration "$2" ;;
-	esac
-)
-
-# Checks the lines "KIND NAME" on standard input. Each that fails gets a part with its number and the
-# reason. Storage that hangs ends the survey, because the next lines would hang too.
-relevo_survey_storage() (
-	number=0
-	while IFS=' ' read -r kind name; do
-		status=0
-		reason=$(relevo_check_storage "$kind" "$name" 2>&1 >/dev/null </dev/null) || status=$?
-		if [ $status != 0 ]; then
-			relevo_part "failure-$number"
-			printf '%s\n' "${reason:-the check of $name fails}"
-		fi
-		[ $status != 124 ] || break
-		number=$((number + 1))
-	done
-)
-
-# Prints the definitions whose paths are on standard input, each in a part with its number.
-relevo_show_definitions() (
-	[ "$(id -u)" = 0 ] || relevo_unchecked 'only root can check it'
-	number=0
-	while IFS= read -r file; do
-		relevo_part "definition-$number"
-		relevo_definition "$file" </dev/null
-		number=$((number + 1))
 	done
 )

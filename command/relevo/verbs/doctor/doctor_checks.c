@@ -320,6 +320,13 @@ const struct doctor_check doctor_checks[] = {
 		check_xendomains,
 	},
 	{
+		"guest-needs",
+		SEVERITY_ERROR,
+		"This node lacks a bridge, a network, a file or a program that a VM needs.",
+		"The cluster still counts on this node, so a migration or a failover to it fails.",
+		check_guest_needs,
+	},
+	{
 		"shared-storage",
 		SEVERITY_ERROR,
 		"This node does not reach a VM's shared storage, or cannot activate it.",
@@ -330,8 +337,8 @@ const struct doctor_check doctor_checks[] = {
 	{
 		"shared-mount",
 		SEVERITY_WARNING,
-		"A shared directory does not support failover, locking or live migration.",
-		"The VMs run, so this only shows when a host fails or is drained.",
+		"A shared directory does not support failover, locking or live migration, or is a soft mount.",
+		"The VMs run, so this only shows when a host or the server fails, or a host is drained.",
 		check_shared_mounts,
 	},
 	{

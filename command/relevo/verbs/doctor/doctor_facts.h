@@ -7,36 +7,40 @@
 #define RELEVO_DOCTOR_FACTS_H
 
 #include <libxml/tree.h>
-#include <limits.h>
 #include <net/if.h>
 #include <stdbool.h>
 #include <time.h>
 
 #include "balancing/certificate_dates.h"
 #include "base/log.h"
+#include "cli/words.h"
 #include "cluster/local_firmware.h"
 #include "cluster/votes.h"
 #include "drbd/drbd.h"
+#include "guest/vm_definition.h"
 #include "net/link.h"
 #include "storage/storage_access.h"
 
 /* A fact that may also be unknown. */
 enum known { KNOWN_NOT, KNOWN_NO, KNOWN_YES };
 
+/* What this node knows of a disk that a VM's definition names. */
 struct doctor_disk {
-	char path[PATH_MAX];
-	int minor;      /* of the DRBD device that it is or is stored on, or -1 */
-	bool shared;    /* it is on a network file system */
-	bool is_public; /* its mode lets all users read it */
+	const char *path;
+	struct words identities; /* two disks are the same if they have one of these in common */
+	int minor;               /* of the DRBD device that it is or is stored on, or -1 */
+	bool shared;             /* it is on a network file system */
+	bool is_public;          /* its mode lets all users read it */
 };
 
 struct doctor_guest {
 	const char *resource, *file; /* its id in the CIB, and the file that describes it */
-	xmlDoc *xml;                 /* NULL for an xl configuration */
-	char problem[256];           /* why the definition cannot be used, or "" */
-	bool is_missing;             /* the file does not exist */
-	char uuid[37];               /* or "" */
-	char *autostart;             /* the command that disables its autostart, or NULL */
+	const struct vm_definition *definition; /* NULL if there is a problem */
+	const xmlNode *domain;                  /* of that definition, or NULL */
+	char problem[256];                      /* why the definition cannot be used, or "" */
+	bool is_missing;                        /* the file does not exist */
+	char uuid[37];                          /* or "" */
+	char *autostart; /* the command that disables its autostart, or NULL */
 	enum local_firmware firmware;
 	int disks;
 	struct doctor_disk *disk; /* those that it writes to */

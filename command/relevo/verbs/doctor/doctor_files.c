@@ -24,13 +24,18 @@
 #include "base/file.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cli/arena.h"
 #include "cli/quote.h"
 #include "cli/words.h"
 #include "cluster/constraints.h"
 #include "drbd/drbd.h"
+#include "guest/drbd_config.h"
 #include "guest/hypervisor_uri.h"
+#include "guest/vm_definition.h"
 #include "guest/xl_config.h"
+#include "guest/xl_definition.h"
 #include "libvirt/virt_xml.h"
+#include "remote/volume.h"
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
 #include "verbs/doctor/doctor_jobs.h"
@@ -43,6 +48,8 @@
 #define GPFS   0x47504653
 #define LUSTRE 0x0bd00bd0
 #define SMB2   0xfe534d42
+
+#define LINKS_MAX 8
 
 int doctor_read_file(const char *path, const struct deadline *deadline, size_t most, char **ret,
 	size_t *ret_size, char *why, size_t why_size)
@@ -72,47 +79,40 @@ int doctor_read_file(const char *path, const struct deadline *deadline, size_t m
 	return -EIO;
 }
 
-static void add_disk(struct doctor_guest *guest, const char *path, size_t length)
+/* The paths of an LVM volume have the same identity, as for volume_same(). */
+static const char *identify_path(const char *path)
 {
-	struct doctor_disk *disk;
+	struct volume_id volume;
 
-	if (!length || length >= sizeof(disk->path))
-		return;
-	guest->disk = doctor_add(guest->disk, &guest->disks, sizeof(*disk));
-	disk = &guest->disk[guest->disks - 1];
-	memcpy(disk->path, path, length);
-	disk->minor = -1;
+	return volume_parse(path, &volume) ? arena_printf("volume %s/%s", volume.group, volume.name)
+					   : path;
 }
 
-/* Reads the disks that are writable and not shareable. */
-static void read_xml_disks(struct doctor_guest *guest)
+/*
+ * Lists the disks that are writable and not shareable. The model guesses that each path in an
+ * unusual xl file is a disk, which protects data, but would give false findings. So the guesses are
+ * left out.
+ */
+static void read_disks(struct doctor_guest *guest, const char *text, size_t size)
 {
-	const xmlNode *devices = xml_child(xmlDocGetRootElement(guest->xml), "devices");
-	const xmlNode *disk = xml_child(devices, "disk");
+	const struct vm_definition *definition = vm_definition_read(text, size, guest->resource);
+	struct xl_definition xl;
 
-	for (; disk; disk = xml_next(disk, "disk")) {
-		const xmlNode *source = xml_child(disk, "source");
-		const char *path = xml_get(source, "dev"), *device = xml_get(disk, "device");
+	guest->definition = definition;
+	if (definition && definition->is_guessed)
+		definition = xl_definition_read(text, size, guest->resource, &xl)
+				     ? NULL
+				     : vm_definition_read(xl.xml, strlen(xl.xml), guest->resource);
+	guest->domain = definition ? definition->domain : NULL;
+	vm_each_disk (disk, guest->domain) {
+		struct doctor_disk found = { .path = disk.path, .minor = -1 };
 
-		if (!*path)
-			path = xml_get(source, "file");
-		if (*path == '/' && !xml_child(disk, "readonly") && !xml_child(disk, "shareable") &&
-			strcmp(device, "cdrom") != 0 && strcmp(device, "floppy") != 0)
-			add_disk(guest, path, strlen(path));
-	}
-}
-
-static void read_xl_disks(struct doctor_guest *guest, const char *text, size_t size)
-{
-	char paths[4096];
-
-	if (domain_disks_parse(text, size, paths, sizeof(paths)) < 0)
-		return;
-	for (const char *at = paths; *at; at += strspn(at, "\t")) {
-		size_t length = strcspn(at, "\t");
-
-		add_disk(guest, at, length);
-		at += length;
+		if (*disk.path != '/' || disk.is_read_only || disk.is_shareable ||
+			xml_is(disk.element, "type", "vhostuser"))
+			continue;
+		words_add(&found.identities, identify_path(disk.path));
+		guest->disk = doctor_add(guest->disk, &guest->disks, sizeof(found));
+		guest->disk[guest->disks - 1] = found;
 	}
 }
 
@@ -159,16 +159,12 @@ static const char *read_definition(struct doctor_guest *guest, const char *text,
 			return words;
 		snprintf(guest->uuid, sizeof(guest->uuid), "%s", xl.uuid);
 		find_autostart(guest, xl.name);
-		read_xl_disks(guest, text, size);
 		return NULL;
 	}
 	if (domain_xml_parse(text, size, &domain, &why) < 0)
 		return why;
 	snprintf(guest->uuid, sizeof(guest->uuid), "%s", domain.uuid);
 	find_autostart(guest, domain.name);
-	guest->xml = xml_read(text, size);
-	if (guest->xml)
-		read_xml_disks(guest);
 	return NULL;
 }
 
@@ -186,6 +182,8 @@ int doctor_read_guest(struct doctor_guest *guest, const struct deadline *deadlin
 	why = read_definition(guest, text, size);
 	if (why)
 		snprintf(guest->problem, sizeof(guest->problem), "%s: %s", guest->file, why);
+	else
+		read_disks(guest, text, size);
 	return 0;
 }
 
@@ -207,7 +205,26 @@ static bool is_network(const char *path)
 struct disk_location {
 	bool seen, shared, is_public;
 	int minor;
+	char identity[512]; /* of the file or device, or the path to which a dangling link leads; or
+			       "" */
 };
+
+/* A link to an inactive volume, or to a DRBD device that is down, still names the disk. */
+static void follow_dangling_link(const char *path, char *ret, size_t size)
+{
+	char target[PATH_MAX];
+	ssize_t length;
+
+	for (int depth = 0;
+		depth < LINKS_MAX && (length = readlink(path, target, sizeof(target))) > 0;
+		depth++) {
+		int directory = *target == '/' ? 0 : (int)(strrchr(path, '/') + 1 - path);
+
+		path = arena_printf("%.*s%.*s", directory, path, (int)length, target);
+		if (strlen(path) < size)
+			snprintf(ret, size, "%s", path);
+	}
+}
 
 static void inspect_disk(const void *paths, int number, void *result)
 {
@@ -216,9 +233,14 @@ static void inspect_disk(const void *paths, int number, void *result)
 	struct stat status;
 	dev_t device;
 
-	if (stat(path, &status) < 0)
+	if (stat(path, &status) < 0) {
+		follow_dangling_link(path, location->identity, sizeof(location->identity));
 		return;
+	}
 	device = S_ISBLK(status.st_mode) ? status.st_rdev : status.st_dev;
+	snprintf(location->identity, sizeof(location->identity), "device %u:%u inode %llu",
+		major(device), minor(device),
+		S_ISBLK(status.st_mode) ? 0ULL : (unsigned long long)status.st_ino);
 	location->seen = true;
 	location->is_public = S_ISREG(status.st_mode) && (status.st_mode & S_IROTH);
 	location->minor = major(device) == DRBD_MAJOR ? (int)minor(device) : -1;
@@ -241,6 +263,37 @@ void doctor_inspect_disks(struct doctor_guest *guests, int count, const struct d
 			guests[i].disk[disk].shared = location->shared;
 			guests[i].disk[disk].is_public = location->is_public;
 			guests[i].disk[disk].minor = location->seen ? location->minor : -1;
+			if (*location->identity)
+				words_add(&guests[i].disk[disk].identities,
+					identify_path(arena_printf("%s", location->identity)));
+		}
+}
+
+static void add_drbd_identity(
+	const struct doctor_facts *facts, struct doctor_disk *disk, const char *path)
+{
+	static const char by_disk[] = "/dev/drbd/by-disk/";
+	const xmlNode *volume = drbd_config_device(facts->drbd, facts->node, path, -1);
+
+	if (!volume && strncmp(path, by_disk, strlen(by_disk)) == 0)
+		volume = drbd_config_backing(
+			facts->drbd, facts->node, arena_printf("/dev/%s", path + strlen(by_disk)));
+	if (volume)
+		words_add(
+			&disk->identities, arena_printf("drbd %s/%s", drbd_volume_resource(volume),
+						   xml_get(volume, "vnr")));
+}
+
+void doctor_name_drbd_disks(struct doctor_facts *facts)
+{
+	for (int i = 0; i < facts->guests; i++)
+		for (int j = 0; j < facts->guest[i].disks; j++) {
+			struct doctor_disk *disk = &facts->guest[i].disk[j];
+			const char *link_target = disk->identities.word[disk->identities.count - 1];
+
+			add_drbd_identity(facts, disk, disk->path);
+			if (link_target != disk->path && *link_target == '/')
+				add_drbd_identity(facts, disk, link_target);
 		}
 }
 

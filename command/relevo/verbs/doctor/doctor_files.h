@@ -25,6 +25,9 @@ int doctor_read_guest(struct doctor_guest *guest, const struct deadline *deadlin
 /* Fills in what the kernel says of the disks of all guests. */
 void doctor_inspect_disks(struct doctor_guest *guests, int count, const struct deadline *deadline);
 
+/* Adds the DRBD volumes to the identities of the disks, because their devices may be down. */
+void doctor_name_drbd_disks(struct doctor_facts *facts);
+
 /*
  * A Filesystem resource that `resource` depends on and that is not mounted here: the one that
  * contains `path`, or any if `path` is NULL. NULL if there is none.

@@ -120,12 +120,10 @@ static void gather_guests(
 	const xmlNode *node = NULL;
 
 	while ((node = next_allowed_here(facts, cib, node, guest_agents))) {
-		const char *file = cib_parameter(node, "config");
+		const char *file = hypervisor_resource_file(node);
 		struct doctor_guest *guest;
 		int r;
 
-		if (!*file)
-			file = cib_parameter(node, "xmfile");
 		if (!*file || doctor_find_unmounted(cib, node, file))
 			continue;
 		facts->guest = doctor_add(facts->guest, &facts->guests, sizeof(*guest));
@@ -658,7 +656,8 @@ static void gather_shared(
 
 	if (!open)
 		return;
-	add_skipped_check(facts, arena_printf("the shared storage of VMs: %s", open->unchecked));
+	add_skipped_check(facts,
+		arena_printf("the shared storage, networks and files of VMs: %s", open->unchecked));
 	facts->failed_checks += open->is_late;
 }
 
@@ -689,6 +688,7 @@ void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *
 	files = deadline_part(&first_part, 2);
 	gather_guests(ret, cib, &files);
 	gather_drbd(ret, cib, &first_part);
+	doctor_name_drbd_disks(ret);
 	if (validation_obstacle)
 		add_skipped_check(ret, validation_obstacle);
 	else
@@ -717,8 +717,6 @@ void doctor_release(struct doctor_facts *facts)
 	for (int i = 0; i < facts->guests; i++) {
 		free(facts->guest[i].autostart);
 		free(facts->guest[i].disk);
-		if (facts->guest[i].xml)
-			xmlFreeDoc(facts->guest[i].xml);
 	}
 	xml_free_frozen(facts->drbd);
 	key_table_free(facts->guests_by_resource);

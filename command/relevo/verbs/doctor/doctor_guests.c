@@ -22,6 +22,7 @@
 #include "cluster/local_firmware.h"
 #include "drbd/drbd.h"
 #include "guest/drbd_config.h"
+#include "guest/vm_definition.h"
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
 #include "verbs/doctor/doctor_mirrors.h"
@@ -142,20 +143,24 @@ void check_service_files(struct doctor *doctor)
 }
 
 /* True if two VMs have the same MAC address, which is returned in `ret`. */
-static bool share_mac_address(const xmlDoc *one, const xmlDoc *other, const char **ret)
+static bool share_mac_address(const xmlNode *one, const xmlNode *other, const char **ret)
 {
-	const xmlNode *devices = one ? xml_child(xmlDocGetRootElement(one), "devices") : NULL;
-
-	xml_each (interface, devices, "interface") {
-		const xmlNode *others =
-			other ? xml_child(xmlDocGetRootElement(other), "devices") : NULL;
-
-		*ret = xml_get(xml_child(interface, "mac"), "address");
-		for (const xmlNode *second = xml_child(others, "interface"); second && **ret;
-			second = xml_next(second, "interface"))
-			if (strcasecmp(xml_get(xml_child(second, "mac"), "address"), *ret) == 0)
+	vm_each_device (first, one, "interface") {
+		*ret = xml_get(xml_child(first.element, "mac"), "address");
+		vm_each_device (second, other, "interface")
+			if (**ret &&
+				strcasecmp(xml_get(xml_child(second.element, "mac"), "address"),
+					*ret) == 0)
 				return true;
 	}
+	return false;
+}
+
+static bool is_same_disk(const struct doctor_disk *one, const struct doctor_disk *other)
+{
+	for (int i = 0; i < one->identities.count; i++)
+		if (words_contain(&other->identities, one->identities.word[i]))
+			return true;
 	return false;
 }
 
@@ -164,7 +169,7 @@ static bool share_disk(
 {
 	for (int i = 0; i < one->disks; i++)
 		for (int j = 0; j < other->disks; j++)
-			if (strcmp(one->disk[i].path, other->disk[j].path) == 0) {
+			if (is_same_disk(&one->disk[i], &other->disk[j])) {
 				*ret = one->disk[i].path;
 				return true;
 			}
@@ -207,7 +212,7 @@ static void compare_guests(
 		doctor_advise(doctor, "give '%s' a disk of its own in '%s'", other->resource,
 			other->file);
 	}
-	if (share_mac_address(one->xml, other->xml, &same)) {
+	if (share_mac_address(one->domain, other->domain, &same)) {
 		doctor_find(doctor, "guests '%s' and '%s' have one MAC address, %s", one->resource,
 			other->resource, same);
 		doctor_advise(doctor,
@@ -221,14 +226,13 @@ static void compare_guests(
 static void each_unique_value(
 	const struct doctor_guest *guest, void (*visit)(const char *value, void *data), void *data)
 {
-	const xmlNode *root = guest->xml ? xmlDocGetRootElement(guest->xml) : NULL;
-
 	if (*guest->uuid)
 		visit(guest->uuid, data);
 	for (int i = 0; i < guest->disks; i++)
-		visit(guest->disk[i].path, data);
-	xml_each (interface, xml_child(root, "devices"), "interface") {
-		const char *address = xml_get(xml_child(interface, "mac"), "address");
+		for (int j = 0; j < guest->disk[i].identities.count; j++)
+			visit(guest->disk[i].identities.word[j], data);
+	vm_each_device (nic, guest->domain, "interface") {
+		const char *address = xml_get(xml_child(nic.element, "mac"), "address");
 
 		if (*address)
 			visit(address, data);
@@ -339,7 +343,7 @@ void check_guest_cpu(struct doctor *doctor)
 {
 	for (int i = 0; doctor->facts && i < doctor->facts->guests; i++) {
 		const struct doctor_guest *guest = &doctor->facts->guest[i];
-		const xmlNode *domain = guest->xml ? xmlDocGetRootElement(guest->xml) : NULL;
+		const xmlNode *domain = guest->domain;
 		const xmlNode *cpu = xml_child(domain, "cpu"), *model = xml_child(cpu, "model");
 		bool is_custom = !*xml_get(cpu, "mode") || xml_is(cpu, "mode", "custom");
 

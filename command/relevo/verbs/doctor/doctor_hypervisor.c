@@ -78,7 +78,7 @@ void check_io_uring(struct doctor *doctor)
 	for (int i = 0; facts && facts->has_io_uring == KNOWN_NO && i < facts->guests; i++) {
 		const struct doctor_guest *guest = &facts->guest[i];
 
-		if (!guest_xml_uses_io_uring(guest->xml))
+		if (!guest->domain || !guest_xml_uses_io_uring(guest->domain->doc))
 			continue;
 		doctor_find(doctor, "'%s' uses io_uring, which QEMU cannot use on '%s'",
 			guest->resource, facts->node);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* doctor_shared: a fault of shared storage concerns many VMs, and is one finding for all. */
+/* doctor_shared: a missing mount or bridge concerns many VMs, and is one finding for all. */
 #include "verbs/doctor/doctor_shared.h"
 
 #include <string.h>
@@ -17,14 +17,20 @@ const struct storage_access *doctor_gather_shared(
 	for (int i = 0; i < facts->guests; i++) {
 		const xmlNode *vm = cib_find_primitive(cib, facts->guest[i].resource);
 
-		if (vm && storage_access_applies(vm))
+		if (vm)
 			facts->access[facts->accesses++] = (struct storage_access){ .vm = vm,
 				.host = facts->node,
+				.state = facts->guest[i].definition ? DEFINITION_PRESENT
+								    : DEFINITION_MISSING,
+				.definition = facts->guest[i].definition,
 				.is_live = cib_is_true(cib_meta(vm, "allow-migrate")),
 				.wants_drawbacks = true };
 	}
 	storage_access_ask(facts->node, facts->access, facts->accesses, deadline);
-	return facts->access->unchecked ? facts->access : NULL;
+	for (int i = 0; i < facts->accesses; i++)
+		if (facts->access[i].unchecked)
+			return &facts->access[i];
+	return NULL;
 }
 
 /* Reports a text of the form "WHAT (REMEDY)". */
@@ -40,25 +46,42 @@ static void report_reason(struct doctor *doctor, const char *subject, const char
 	doctor_advise(doctor, "%.*s", (int)strcspn(remedy + 1, ")"), remedy + 1);
 }
 
-void check_shared_storage(struct doctor *doctor)
+static const char *find_reason(const struct storage_access *access, bool is_storage)
+{
+	return is_storage ? access->problem : access->lack;
+}
+
+static void report_unmet_needs(struct doctor *doctor, bool is_storage)
 {
 	const struct doctor_facts *facts = doctor->facts;
 	struct words reported = { 0 };
 
 	for (int i = 0; facts && i < facts->accesses; i++) {
-		const char *problem = facts->access[i].problem;
+		const char *reason = find_reason(&facts->access[i], is_storage);
 		char names[NAME_LIST_MAX] = "";
 
-		if (!problem || words_contain(&reported, problem))
+		if (!reason || words_contain(&reported, reason))
 			continue;
-		words_add(&reported, problem);
-		for (int j = i; j < facts->accesses; j++)
-			if (facts->access[j].problem &&
-				strcmp(facts->access[j].problem, problem) == 0)
+		words_add(&reported, reason);
+		for (int j = i; j < facts->accesses; j++) {
+			const char *other = find_reason(&facts->access[j], is_storage);
+
+			if (other && strcmp(other, reason) == 0)
 				name_list_add(names, "", xml_get(facts->access[j].vm, "id"));
+		}
 		report_reason(doctor, arena_printf("'%s' is not ready for %s", facts->node, names),
-			problem);
+			reason);
 	}
+}
+
+void check_shared_storage(struct doctor *doctor)
+{
+	report_unmet_needs(doctor, true);
+}
+
+void check_guest_needs(struct doctor *doctor)
+{
+	report_unmet_needs(doctor, false);
 }
 
 void check_shared_mounts(struct doctor *doctor)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Checks of the storage that this node shares with others. */
+/* Checks that this node has what its VMs need, and reaches the storage that it shares. */
 #ifndef RELEVO_DOCTOR_SHARED_H
 #define RELEVO_DOCTOR_SHARED_H
 
@@ -14,6 +14,7 @@
 const struct storage_access *doctor_gather_shared(
 	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline);
 
+void check_guest_needs(struct doctor *doctor);
 void check_shared_storage(struct doctor *doctor);
 void check_shared_mounts(struct doctor *doctor);
 

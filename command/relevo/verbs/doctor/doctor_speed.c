@@ -15,6 +15,7 @@
 #include "cluster/tuned_properties.h"
 #include "guest/drbd_config.h"
 #include "guest/drbd_template.h"
+#include "guest/vm_definition.h"
 #include "relocate/migration_limit.h"
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
@@ -147,13 +148,10 @@ void check_resync_rate(struct doctor *doctor)
 }
 
 static bool is_on_drbd(
-	const struct doctor_facts *facts, const struct doctor_guest *guest, const xmlNode *disk)
+	const struct doctor_facts *facts, const struct doctor_guest *guest, const char *path)
 {
-	const xmlNode *source = xml_child(disk, "source");
-
 	for (int i = 0; i < guest->disks; i++)
-		if (xml_is(source, "dev", guest->disk[i].path) ||
-			xml_is(source, "file", guest->disk[i].path))
+		if (strcmp(path, guest->disk[i].path) == 0)
 			return drbd_config_device(facts->drbd, facts->node, guest->disk[i].path,
 				       guest->disk[i].minor) != NULL;
 	return false;
@@ -163,16 +161,13 @@ void check_native_io(struct doctor *doctor)
 {
 	for (int i = 0; doctor->facts && doctor->facts->drbd && i < doctor->facts->guests; i++) {
 		const struct doctor_guest *guest = &doctor->facts->guest[i];
-		const xmlNode *domain = guest->xml ? xmlDocGetRootElement(guest->xml) : NULL;
 
-		xml_each (disk, xml_child(domain, "devices"), "disk") {
-			const xmlNode *driver = xml_child(disk, "driver");
-
-			if (!xml_is(driver, "io", "native") ||
-				!is_on_drbd(doctor->facts, guest, disk))
+		vm_each_disk (disk, guest->domain) {
+			if (!xml_is(xml_child(disk.element, "driver"), "io", "native") ||
+				!is_on_drbd(doctor->facts, guest, disk.path))
 				continue;
-			doctor_find(doctor, "disk '%s' of guest '%s' has io='native'",
-				xml_get(xml_child(disk, "target"), "dev"), guest->resource);
+			doctor_find(doctor, "disk '%s' of guest '%s' has io='native'", disk.target,
+				guest->resource);
 			doctor_advise(doctor,
 				"write io='io_uring' in %s on each host (or io='threads' if a host lacks io_uring); it takes effect at the next start",
 				guest->file);
@@ -182,12 +177,11 @@ void check_native_io(struct doctor *doctor)
 
 static bool has_default_io(const struct doctor_facts *facts, const struct doctor_guest *guest)
 {
-	const xmlNode *domain = guest->xml ? xmlDocGetRootElement(guest->xml) : NULL;
-
-	if (!xml_is(domain, "type", "kvm") && !xml_is(domain, "type", "qemu"))
+	if (!xml_is(guest->domain, "type", "kvm") && !xml_is(guest->domain, "type", "qemu"))
 		return false;
-	xml_each (disk, xml_child(domain, "devices"), "disk")
-		if (!*xml_get(xml_child(disk, "driver"), "io") && is_on_drbd(facts, guest, disk))
+	vm_each_disk (disk, guest->domain)
+		if (!*xml_get(xml_child(disk.element, "driver"), "io") &&
+			is_on_drbd(facts, guest, disk.path))
 			return true;
 	return false;
 }

@@ -22,12 +22,12 @@
 #include "guest/host_list.h"
 #include "guest/host_vacancy.h"
 #include "guest/hypervisor.h"
+#include "guest/vm_needs.h"
 #include "guest/xml_edit.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "storage/storage_access.h"
-#include "storage/vm_needs.h"
 #include "verbs/join/join_future.h"
 #include "verbs/join/join_hold.h"
 #include "verbs/join/join_lists.h"
@@ -136,27 +136,27 @@ static void require_group(const struct target *target, const struct survey_node 
 		fprintf(target->table, "group %s %s\n", group->uuid, name);
 }
 
-/* Those of the files that are on a shared file system of this host. */
+/* Those of the files that are on a shared file system of this host, or that it cannot tell of. */
 static struct words list_shared_files(
 	const struct join *join, const struct survey_node *node, const struct words *files)
 {
 	struct words shared = { 0 };
 
 	for (int i = 0; i < files->count; i++) {
-		char *reply = host_run(join->self, node->name,
+		const char *reply = arena_own(host_run(join->self, node->name,
 			shell_command("relevo_classify_file_system %s", files->word[i]), QUERY_MS,
-			NULL);
+			NULL));
 
-		if (!reply || strcmp(reply, "shared\n") == 0) /* without an answer, it may be */
+		if (!reply || strcmp(reply, "shared\n") == 0)
 			words_add(&shared, files->word[i]);
-		free(reply);
 	}
 	return shared;
 }
 
 /*
- * Another host in the VM's list leaves the marks. A VM that has no other has nothing to compare.
- * With `may_be_own`, only the files that this other host shares need the mark.
+ * Proves that the target shares the VM's files: another host of the VM creates a directory beside
+ * them, the mark, which the target must see. A VM without another host has nothing to compare. With
+ * `may_be_own`, only the files that the other host has on a shared file system need the mark.
  */
 static void require_marks(const struct join *join, const struct target *target,
 	const struct survey_node *source, const xmlNode *vm, const struct words *files,
@@ -207,8 +207,6 @@ static void require_storage(const struct join *join, const struct target *target
 		require_marks(join, target, source, vm, &needs->files, !is_pool && !is_new);
 	if (!is_pool && !is_new)
 		require_all(target, "path", "-", &needs->files);
-	require_all(target, "path", "-", &needs->paths);
-	require_all(target, "layers", "-", &needs->images);
 	if (*activated && !allow_list_local_host(vm))
 		fputs("activation - -\n", target->table);
 }
@@ -218,14 +216,17 @@ static void require_vm(const struct join *join, struct target *target, const xml
 {
 	const struct survey_node *source = find_source(join, target, vm);
 	const char *path = survey_definition_path(vm), *uri = hypervisor_resource_uri(vm);
+	const char *definition, *trial;
 	struct vm_needs needs;
+	struct words lines;
 
 	if (!source) {
 		fprintf(target->table, "missing - no host that answers has its definition %s\n",
 			path);
 		return;
 	}
-	needs = vm_needs_read(vm, survey_definition(target->survey, source, vm));
+	definition = survey_definition(target->survey, source, vm);
+	needs = vm_needs_read(vm, definition);
 	if (strpbrk(uri, " \n"))
 		uri = host_libvirt_uri(&target->node->facts);
 	if (strncmp(path, "/etc/", 5) == 0)
@@ -233,15 +234,13 @@ static void require_vm(const struct join *join, struct target *target, const xml
 	fprintf(target->table, "path - %s\n", path);
 	if (needs.seed && survey_has_seed(source, needs.seed))
 		send_file(target, source, needs.seed);
-	if (needs.seed && !needs.is_seed_optional)
-		fprintf(target->table, "path - %s\n", needs.seed);
 	require_storage(join, target, source, vm, &needs);
-	require_all(target, "interface", "-", &needs.interfaces);
-	require_all(target, "network", uri, &needs.networks);
-	require_all(target, "filter", uri, &needs.filters);
-	require_all(target, "secret", uri, &needs.secrets);
-	if (needs.trial)
-		fprintf(target->table, "definition %s %s\n", uri, needs.trial);
+	lines = vm_needs_select(&needs, NEED_ALL);
+	for (int i = 0; i < lines.count; i++)
+		fprintf(target->table, "%s\n", lines.word[i]);
+	trial = hypervisor_of_uri(uri) == &hypervisor_xen ? NULL : vm_needs_trial(definition, true);
+	if (trial)
+		fprintf(target->table, "definition %s %s\n", uri, trial);
 }
 
 /* Returns false, and keeps the VM off the host, if that has another hypervisor. */

@@ -15,20 +15,20 @@
 #include "guest/drbd_edit.h"
 #include "guest/guest_groups.h"
 #include "guest/host_list.h"
+#include "guest/hypervisor.h"
+#include "guest/vm_needs.h"
 #include "guest/xml_edit.h"
 #include "remote/reply.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
-#include "storage/vm_needs.h"
 #include "verbs/join/join_future.h"
 
 #define SURVEY_MS 120000
 
 const char *survey_definition_path(const xmlNode *vm)
 {
-	const char *path = cib_parameter(vm, "config");
+	const char *path = hypervisor_resource_file(vm);
 
-	path = *path ? path : cib_parameter(vm, "xmfile");
 	return *path == '/' && !strchr(path, '\n') ? path : "";
 }
 

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* vm_portable: lists what is known to be harmless, so an unknown element is not portable. */
-#include "storage/vm_portable.h"
+#include "guest/vm_portable.h"
 
 #include <string.h>
 
 #include "base/value.h"
 #include "base/xml.h"
+#include "guest/vm_definition.h"
 #include "guest/xml_edit.h"
 
 static bool is_one_of(const char *word, const char *list)
@@ -47,7 +48,8 @@ static bool is_portable_character_device(const xmlNode *device)
 	if (!is_one_of(type, "unix tcp"))
 		return !*type ||
 		       is_one_of(type, "pty null vc file spicevmc spiceport qemu-vdagent");
-	xml_each (source, device, "source")
+	for (const xmlNode *source = vm_reference_of(device).source; source;
+		source = vm_next_source(source))
 		if (!xml_is(source, "mode", "bind") ||
 			!vm_is_common_address(xml_get(source, "host")))
 			return false;
@@ -57,24 +59,25 @@ static bool is_portable_character_device(const xmlNode *device)
 static bool is_portable_device(const xmlNode *device)
 {
 	const xmlNode *backend = xml_child(device, "backend");
+	const struct vm_reference reference = vm_reference_of(device);
 
 	if (vm_is_character_device(device))
 		return is_portable_character_device(device);
 	if (is_named(device, "graphics"))
 		return is_portable_graphics(device);
 	if (is_named(device, "input"))
-		return !xml_child(device, "source");
+		return !reference.source;
 	if (is_named(device, "audio smartcard"))
 		return is_one_of(xml_get(device, "type"), "none spice spicevmc");
 	if (is_named(device, "memory"))
 		return is_one_of(xml_get(device, "model"), "dimm virtio-mem") &&
-		       !xml_child(xml_child(device, "source"), "nodemask");
+		       !xml_child(reference.source, "nodemask");
 	if (is_named(device, "rng"))
 		return !xml_is(backend, "model", "egd") && !strstr(xml_text(backend), "hwrng");
 	if (is_named(device, "tpm"))
 		return xml_is(backend, "type", "emulator");
 	if (is_named(device, "filesystem"))
-		return *xml_get(xml_child(device, "source"), "dir") == '/';
+		return *reference.path == '/';
 	return is_named(device, "disk interface emulator controller video sound hub redirfilter "
 				"watchdog memballoon panic iommu vsock nvram");
 }

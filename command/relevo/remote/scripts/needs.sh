@@ -1,0 +1,91 @@
+#!/bin/sh
+# SPDX-License-Identifier: GPL-2.0-or-later
+# Whether this host has what a VM needs: see guest/vm_needs.h. Callers test the result, which turns
+# `set -e` off in some shells, so each check ends with the command that decides it.
+
+# FILE: prints the mount point below which a definition is or would be, and then the definition.
+# Fails if the definition is missing.
+relevo_show_config() (
+	mount=$(findmnt --noheadings --first-only --output TARGET --target "$(relevo_find_existing "$1")" 2>/dev/null) || :
+	printf '%s\n' "${mount:-/}"
+	[ -s "$1" ] && relevo_definition "$1"
+)
+
+# UUID NAME: the UUID "-" accepts any volume group of that name.
+relevo_check_group() (
+	uuid=$(relevo_reach_group "$2") || exit
+	[ "$1" = - ] || [ "$uuid" = "$1" ] ||
+		relevo_fail "its volume group '$2' has another UUID, so it is not the shared one"
+)
+
+# PATH: the backing files and data files of an image. Only QEMU can check a layer that is a URL.
+relevo_check_layers() (
+	relevo_image_layers '' "$1" | sed -n '1d; /^\//p' | while IFS= read -r layer; do
+		[ -e "$layer" ] || relevo_fail "there is no '$layer', on which '$1' is based (copy it there)" || exit
+	done
+)
+
+# URI NETWORK REMEDY
+relevo_check_active_network() (
+	info=$(virsh -c "$1" net-info "$2" 2>/dev/null) || virsh -c "$1" net-uuid "$2" >/dev/null 2>&1 ||
+		relevo_fail "libvirt has no network '$2' ($3)" || exit
+	! printf '%s\n' "$info" | grep -q '^Active: *no' ||
+		relevo_fail "libvirt's network '$2' is off (virsh net-start, and net-autostart)"
+)
+
+# CHECK URI ARGUMENT...: a libvirt that does not answer proves nothing about its networks or secrets.
+relevo_ask_libvirt() (
+	reason=$("$@" 2>&1) && exit
+	virsh -c "$2" uri >/dev/null 2>&1 || relevo_unchecked 'libvirt does not answer (systemctl status libvirtd)' || exit
+	relevo_fail "$reason"
+)
+
+# KIND DETAIL NAME [OPTION]: checks one need. DETAIL is a URI, a UUID or the like, or "-". OPTION is the
+# one with which the user can choose another bridge. Exits with 77 if the need cannot be checked, and
+# with 124 if storage hangs.
+relevo_check_need() (
+	case $1 in
+	missing) relevo_fail "$3" ;;
+	config) relevo_show_config "$3" ;;
+	definition) printf '%s\n' "$3" | relevo_check_definition "$2" ;;
+	path) relevo_check_path "$3" ;;
+	layers) relevo_check_layers "$3" ;;
+	group) relevo_check_group "$2" "$3" ;;
+	shared | present) relevo_reach_file "$1" "$3" ;;
+	directory) relevo_reach_file shared "$(relevo_find_existing "$3")" ;;
+	marked) relevo_check_marked_disk "$2" "$3" ;;
+	hook)
+		[ -x "$(relevo_libvirt_hook)" ] ||
+			relevo_fail "libvirt lacks the hook that activates shared volumes (on another host, run relevo join $3)"
+		;;
+	locks) relevo_check_file_locks "$3" ;;
+	errors) relevo_check_file_errors "$3" ;;
+	migration) relevo_check_file_migration "$3" ;;
+	interface) [ -e "/sys/class/net/$3" ] || relevo_fail "there is no interface '$3' (create it${4:+, or choose another with $4})" ;;
+	network)
+		remedy=${4:+$4 takes a bridge instead}
+		relevo_ask_libvirt relevo_check_active_network "$2" "$3" "${remedy:-virsh net-define creates it}"
+		;;
+	filter) relevo_ask_libvirt relevo_check_filter "$2" "$3" ;;
+	secret) relevo_ask_libvirt relevo_check_secret "$2" "$3" ;;
+	program) relevo_check_program "$2" "$3" ;;
+	uefi) relevo_check_uefi "$2" ;;
+	*) relevo_unchecked "unknown need '$1'" ;;
+	esac
+)
+
+# Checks the lines "KIND DETAIL NAME" on standard input. Each gets a part with its number, which has
+# the exit code of the check on a line, and then its output. Storage that hangs ends the list, because
+# the next lines would hang too.
+relevo_check_needs() (
+	[ "$(id -u)" = 0 ] || relevo_unchecked 'only root can check it'
+	number=0
+	while IFS=' ' read -r kind detail name; do
+		status=0
+		said=$(relevo_check_need "$kind" "$detail" "$name" 2>&1 </dev/null) || status=$?
+		relevo_part "need-$number"
+		printf '%s\n%s\n' $status "$said"
+		[ $status != 124 ] || break
+		number=$((number + 1))
+	done
+)
