@@ -211,10 +211,14 @@ meanwhile() { # WORD COMMANDS
 	mkdir real
 	mv bin/vgs real
 	stand_in vgs "case \$* in *dev_size*) echo '  [unknown]|missing|1048576|8388608|0' ;; *) exec $WORK/real/vgs \"\$@\" ;; esac"
-	refused "volume group 'san' lacks a disk" remove web
-	run -1 run_steps ^relevo_change_group # the LUN is lost after the plan was checked
-	has "$output" "volume group 'san' lacks a disk"
+	run -2 relevo remove web --yes
+	has "$output" "nothing was done" "volume group 'san' lacks a disk"
 	[ -e lvm/volumes/web ]
+	# The LUN may also be lost after the plan was checked.
+	grep -q '^relevo_change_group [^ ]* san ' plan
+	echo "relevo_change_group $WORK/lock san 'touch written'" >>plan
+	run -1 run_steps 'touch written'
+	[ ! -e written ]
 }
 
 @test "add warns of NFS version 3 once for all hosts" {

@@ -89,7 +89,7 @@ struct plan_step *shared_group_change(
 
 	/* The step repeats this check, but by then earlier steps may have stopped the VM. */
 	if (!group->is_local)
-		storage_access_require_group(plan, group->facts->host, group->group->name);
+		storage_access_require_group(plan, group->facts->host, group->group->name, true);
 	plan_add_lock(plan, lock_name(group),
 		arena_printf("the volume group '%s'", group->group->name), words_join(&hosts, " "));
 	return plan_add_commands(plan, group->facts->host, shared_group_locked(group, run));
@@ -102,7 +102,7 @@ void shared_group_create(struct plan *plan, const struct shared_group *group, co
 	const char *path = arena_printf("/dev/%s/%s", group->group->name, name);
 	struct plan_step *step;
 
-	storage_access_require_group(plan, group->hosts, group->group->name);
+	storage_access_require_group(plan, group->hosts, group->group->name, false);
 	step = shared_group_change(plan, group,
 		shell_command(
 			"lvcreate --quiet --yes --activate n --zero n --setautoactivation n --addtag %s --size %lldM --name %s %s",

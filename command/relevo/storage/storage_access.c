@@ -358,16 +358,16 @@ const char *storage_access_check_writer(const xmlNode *vm, const char *self, con
 		       : check_fixed_writer(&holders, self, path);
 }
 
-void storage_access_require_group(struct plan *plan, const char *hosts, const char *group)
+void storage_access_require_group(
+	struct plan *plan, const char *hosts, const char *group, bool needs_locks)
 {
 	struct commands check = shell_command("relevo_reach_group %s", group);
 
 	for (const struct plan_check *other = plan->checks; other; other = other->next)
-		if (strcmp(other->run.text, check.text) == 0 &&
-			(strcmp(other->hosts, hosts) == 0 ||
-				words_contain(words_split(other->hosts), hosts)))
+		if (strcmp(other->run.text, check.text) == 0 && other->needs_locks == needs_locks)
 			return;
-	plan_add_check(plan, hosts, "the shared storage is incomplete", check);
+	plan_add_check(plan, hosts, "the shared storage is incomplete", check)->needs_locks =
+		needs_locks;
 }
 
 void storage_access_plan_hook(struct plan *plan, const xmlNode *cib, const char *host)

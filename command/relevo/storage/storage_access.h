@@ -52,8 +52,10 @@ void storage_access_ask(const char *self, struct storage_access questions[], int
  */
 const char *storage_access_check_writer(const xmlNode *vm, const char *self, const char *path);
 
-/* Makes a plan refuse unless these hosts, "a b", see all disks of a volume group in full. */
-void storage_access_require_group(struct plan *plan, const char *hosts, const char *group);
+/* Makes a plan refuse unless these hosts, "a b", see all disks of a volume group in full.
+ * `needs_locks` is as in struct plan_check. */
+void storage_access_require_group(
+	struct plan *plan, const char *hosts, const char *group, bool needs_locks);
 
 /* Makes a plan install libvirt's hook, if the host may already run a VM that needs it. */
 void storage_access_plan_hook(struct plan *plan, const xmlNode *cib, const char *host);

@@ -277,7 +277,7 @@ static enum exit_code grow_disk(struct disk_change *change, const struct grown_d
 		return cli_error(
 			0, NULL, "'%s' on '%s' is not an LVM volume", grown->disk->path, guest->on);
 	if (group.is_shared)
-		storage_access_require_group(change->plan, group.hosts, volume->group);
+		storage_access_require_group(change->plan, group.hosts, volume->group, false);
 	size = round_to_extents(&group, grown->target);
 	if (check_plain(&group, volume) != EXIT_OK ||
 		check_space(&group, size - volume->size) != EXIT_OK)
