@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* relocate_round_trip: how often a drill looks at the cluster, and what counts as a failed move. */
 #include "command/relevo/relocate/relocate.c"
+#include "command/relevo/relocate/relocation.c"
 
 #include "tap.h"
 
