@@ -46,3 +46,14 @@ lose_quorum() {
 	run relevo backup --all /srv/backups --print --timeout=60s
 	has '\<db\>'
 }
+
+@test "stop and start write one target-role, and keep the other meta attributes" {
+	two_hosts
+	start_cluster
+	stand_in attrd_updater 'exit 78'
+	run -0 relevo stop web "${OPTIONS[@]}"
+	[ "$(crm_resource --resource web --meta --get-parameter target-role)" = Stopped ]
+	run -0 relevo start web "${OPTIONS[@]}"
+	[ "$(crm_resource --resource web --meta --get-parameter target-role)" = Started ]
+	[ "$(grep -c 'name="target-role"' cib.xml) $(grep -c 'name="allow-migrate"' cib.xml)" = '1 1' ]
+}
