@@ -27,7 +27,7 @@ setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	mkdir -p bin b /etc/relevo
 	export WORK=$PWD PATH=$PWD/bin:$PATH
-	for tool in cibadmin crm_mon crm_simulate crm_resource; do
+	for tool in cibadmin crm_attribute crm_mon crm_simulate crm_resource; do
 		stand_in $tool "CIB_file=\${CIB_file:-$PWD/cib.xml} exec /usr/sbin/$tool \"\$@\""
 	done
 	stand_in crm_node "case \$1 in --quorum | -q) echo 1 ;; *) uname -n ;; esac"
@@ -266,15 +266,17 @@ for one in json.load(sys.stdin)["findings"]:
 	until_true 30 grep -q relevo-drill-home cib.xml
 	kill -KILL $drill
 	wait $drill || true
+	crm_attribute --node a --name standby --update on
 	settle
 	rm /etc/relevo/web.xml
 	run -1 relevo drill --end --yes --timeout=60s --limit=10s
 	[[ $output == *"'web'"*"'a', which lacks its definition"* ]] || fail "$output"
+	crm_attribute --node a --name standby --delete
 	settle
 	[ "$(crm_resource --quiet --locate --resource web)" = b ]
 }
 
-@test "a drill postpones its failback if the former host loses the definition, and ends after the repair" {
+@test "a drill cancels its failback if the former host loses the definition, and bans the VM from that host" {
 	local drill code=0
 	stand_in stonith_admin ''
 	echo '<domain/>' | tee b/web.xml >/etc/relevo/web.xml
@@ -284,16 +286,11 @@ for one in json.load(sys.stdin)["findings"]:
 	rm /etc/relevo/web.xml
 	settle
 	wait $drill || code=$?
-	[[ $code = 1 && $(<said) == *"'a', which lacks its definition"*postponed* ]] || fail "$code: $(<said)"
-	# The VM prefers a, and has no stickiness.
-	crm_simulate --live-check --run --set-datetime "$(date -d '+6 days' +%F)" >forecast
-	run -1 grep 'Migrate\|Move' forecast
-	cp b/web.xml /etc/relevo
-	relevo drill --end --yes --timeout=60s 3>&- &
-	drill=$!
-	until_true 30 eval 'crm_simulate --live-check --run | grep -q Migrate'
-	settle
-	wait $drill
-	[ "$(crm_resource --quiet --locate --resource web)" = a ]
+	[[ $code = 1 && $(<said) == *"'a', which lacks its definition"*banned*cancelled* ]] || fail "$code: $(<said)"
 	run -1 grep 'rsc_location.*relevo-drill' cib.xml
+	settle # the VM prefers a, and has no stickiness
+	[ "$(crm_resource --quiet --locate --resource web)" = b ]
+	eval "$(sed -n 's/.*after the repair: \(.*\))$/\1/p' said)"
+	settle
+	[ "$(crm_resource --quiet --locate --resource web)" = a ]
 }

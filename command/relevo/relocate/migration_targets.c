@@ -77,7 +77,7 @@ static bool is_system_disk(const char *mount)
  * A host may lack a definition only if the VM's present host has it on a file system that the other
  * host has not mounted, and a resource may mount it.
  */
-static enum exit_code check_definition(struct survey *survey, const struct service_move *service,
+static const char *check_definition(struct survey *survey, const struct service_move *service,
 	const struct storage_access *home, const struct storage_access *arrival)
 {
 	const xmlNode *vm = home->vm;
@@ -85,43 +85,42 @@ static enum exit_code check_definition(struct survey *survey, const struct servi
 	const struct storage_access *silent = arrival;
 
 	if (arrival->state == DEFINITION_PRESENT || definition_path_has_rules(vm))
-		return EXIT_OK;
+		return NULL;
 	if (arrival->state == DEFINITION_MISSING &&
 		(definition_path_may_be_mounted(xmlDocGetRootElement(vm->doc), path) ||
 			(service->change != MOVE_LIVE && vm_needs_file_provider(vm)))) {
 		if (home->state == DEFINITION_PRESENT && !is_system_disk(home->mount) &&
 			strcmp(home->mount, arrival->mount) != 0)
-			return EXIT_OK;
+			return NULL;
 		silent = home;
 	}
 	if (silent->state == DEFINITION_UNKNOWN) {
 		note_unchecked(survey, silent, "the VMs' definitions on", "were");
-		return EXIT_OK;
+		return NULL;
 	}
-	return cli_error(0,
+	return arena_printf("'%s' would have to run on '%s', which lacks its definition '%s' (%s)",
+		service->id, arrival->host, path,
 		home->state == DEFINITION_PRESENT ? arena_printf("copy it from '%s'", home->host)
-						  : "copy it from another host, or restore it",
-		"nothing was moved: '%s' would have to run on '%s', which lacks its definition '%s'",
-		service->id, arrival->host, path);
+						  : "copy it from another host, or restore it");
 }
 
-static enum exit_code check_needs(struct survey *survey, const struct storage_access *arrival)
+static const char *check_needs(struct survey *survey, const struct storage_access *arrival)
 {
 	const char *reason = arrival->problem ? arrival->problem : arrival->lack;
 
 	if (reason)
-		return cli_error(0, NULL, "nothing was moved: '%s' would move to '%s', where %s",
-			xml_get(arrival->vm, "id"), arrival->host, reason);
+		return arena_printf("'%s' would move to '%s', where %s", xml_get(arrival->vm, "id"),
+			arrival->host, reason);
 	if (arrival->wants_only_definition || !arrival->unchecked)
-		return EXIT_OK;
+		return NULL;
 	if (storage_access_applies(arrival->vm))
 		note_unchecked(survey, arrival, "the storage of", "was");
 	if (arrival->state != DEFINITION_UNKNOWN)
 		note_unchecked(survey, arrival, "the VMs' networks and files on", "were");
-	return EXIT_OK;
+	return NULL;
 }
 
-enum exit_code migration_targets_check(
+const char **migration_targets_find_faults(
 	const struct service_moves *services, const xmlDoc *cib, bool fails_back)
 {
 	const size_t most = 2 * (size_t)services->count + 1;
@@ -129,27 +128,40 @@ enum exit_code migration_targets_check(
 	const struct storage_access **homes =
 		arena_alloc(most * sizeof(const struct storage_access *));
 	const struct deadline deadline = deadline_in(STORAGE_MS);
-	enum exit_code code = EXIT_OK;
+	const char **faults = arena_alloc(most * sizeof(*faults));
+	bool has_fault = false;
 	char self[CLUSTER_NAME_MAX];
 
 	for (int i = 0; i < services->count; i++)
 		homes[i] = add_questions(
 			&survey, &services->each[i], xmlDocGetRootElement(cib), fails_back);
 	if (!survey.count)
-		return EXIT_OK;
+		return faults;
 	cluster_own_name(self, deadline_within(&deadline, QUERY_MS));
 	storage_access_ask(self, survey.questions, survey.count, &deadline);
-	for (int i = 0; i < services->count && code == EXIT_OK; i++) {
+	for (int i = 0; i < services->count; i++) {
 		const struct service_move *service = &services->each[i];
 
 		if (homes[i] && has_target(service))
-			code = check_definition(&survey, service, homes[i], homes[i] + 1);
-		if (homes[i] && code == EXIT_OK && needs_home(service, fails_back))
-			code = check_definition(&survey, service, homes[i], homes[i]);
+			faults[i] = check_definition(&survey, service, homes[i], homes[i] + 1);
+		if (homes[i] && !faults[i] && needs_home(service, fails_back))
+			faults[i] = check_definition(&survey, service, homes[i], homes[i]);
+		if (homes[i] && !faults[i] && has_target(service))
+			faults[i] = check_needs(&survey, homes[i] + 1);
+		has_fault |= faults[i] != NULL;
 	}
-	for (int i = 0; i < survey.count && code == EXIT_OK; i++)
-		code = check_needs(&survey, &survey.questions[i]);
-	for (int i = 0; i < survey.notes.count && code == EXIT_OK; i++)
+	for (int i = 0; i < survey.notes.count && !has_fault; i++)
 		cli_report("note", "%s", survey.notes.word[i]);
-	return code;
+	return faults;
+}
+
+enum exit_code migration_targets_check(
+	const struct service_moves *services, const xmlDoc *cib, bool fails_back)
+{
+	const char **faults = migration_targets_find_faults(services, cib, fails_back);
+
+	for (int i = 0; i < services->count; i++)
+		if (faults[i])
+			return cli_error(0, NULL, "nothing was moved: %s", faults[i]);
+	return EXIT_OK;
 }

@@ -21,4 +21,8 @@
 enum exit_code migration_targets_check(
 	const struct service_moves *services, const xmlDoc *cib, bool fails_back);
 
+/* The same without a refusal: for each service, NULL or the reason and its remedy. In the arena. */
+const char **migration_targets_find_faults(
+	const struct service_moves *services, const xmlDoc *cib, bool fails_back);
+
 #endif

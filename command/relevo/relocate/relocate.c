@@ -23,7 +23,7 @@
 #include "cluster/node_status.h"
 #include "cluster/scheduler.h"
 #include "health/preflight.h"
-#include "relocate/migration_targets.h"
+#include "relocate/failback_check.h"
 #include "relocate/migrations.h"
 #include "relocate/relocation.h"
 #include "relocate/relocation_clients.h"
@@ -158,6 +158,7 @@ static int is_placed(struct relocation *relocation, const xmlDoc *reply)
 		return 0;
 	for (int i = 0; i < services->count; i++)
 		if (!move_is_home(&services->each[i]) && !services->each[i].is_kept_stopped &&
+			!services->each[i].may_stay &&
 			!may_run_anywhere(relocation, &services->each[i]))
 			return 0;
 	return 1;
@@ -321,14 +322,14 @@ static xmlDoc *predict_failback(
 
 /*
  * Finds out which services will return live. The failback begins even without an answer.
- * Reports it, changes nothing and returns false if a VM would return to a host that cannot run it.
+ * Reports it, and returns false if a VM would return to a host that cannot run it.
  */
 static bool prepare_failback(struct relocation *relocation)
 {
 	struct service_moves predicted = { 0 };
 	char why[REASON_MAX];
 	xmlDoc *cib = predict_failback(relocation, &predicted, why);
-	bool may = !cib || migration_targets_check(&predicted, cib, false) == EXIT_OK;
+	bool may = !cib || failback_check_moves(relocation, &predicted, cib);
 
 	relocation->migrations = (struct migrations){ 0 };
 	relocation->marker.migrations = "";
@@ -367,23 +368,6 @@ static int await_migrations(struct relocation *relocation, int allowed_signals)
 	return r == -EINTR ? r : 0;
 }
 
-int relocate_hold(struct relocation *relocation, long extra_s)
-{
-	relocate_set_times(relocation);
-	relocation->constraints.away_until = time(NULL) - CLOCK_SKEW_S;
-	relocation->constraints.failback_from += extra_s;
-	relocation->constraints.failback_until += extra_s;
-	relocation->constraints.holds = true;
-	return renew_constraints(relocation, relocate_count_signals());
-}
-
-void relocate_postpone_failback(struct relocation *relocation)
-{
-	if (relocate_hold(relocation, HEALTH_WAIT_MS / 1000) == 0)
-		relocate_record_problem(relocation,
-			"the failback is postponed for a week (repair the host, and run relevo drill --end)");
-}
-
 /* Allows the nodes to run services again, waits until they are healthy, and fails back. */
 static int run_failback(struct relocation *relocation)
 {
@@ -394,7 +378,11 @@ static int run_failback(struct relocation *relocation)
 		return r;
 	relocation->idle_since = 0;
 	relocation->boot_reported = false;
-	r = relocate_hold(relocation, 0);
+	if (!failback_check_homes(relocation))
+		return -ENXIO;
+	relocate_set_times(relocation);
+	relocation->constraints.away_until = time(NULL) - CLOCK_SKEW_S;
+	r = renew_constraints(relocation, earlier_signals);
 	if (r == 0)
 		r = relocate_poll_until(relocation, is_ready_for_failback, earlier_signals);
 	if (r < 0)
@@ -425,6 +413,17 @@ static void finish_relocation(struct relocation *relocation)
 	if (relocate_poll_until(relocation, is_placed, relocate_count_signals()) < 0)
 		relocate_record_problem(
 			relocation, "services moved away again after the constraints were removed");
+}
+
+void relocate_cancel_failback(struct relocation *relocation)
+{
+	const struct service_moves *services = &relocation->record->services;
+
+	relocate_record_problem(relocation,
+		"the failback is cancelled (after the repair, relevo move moves the services back)");
+	for (int i = 0; i < services->count; i++)
+		services->each[i].may_stay = true;
+	finish_relocation(relocation);
 }
 
 /* Reports that the cluster will finish the failback by itself. */
@@ -654,7 +653,7 @@ bool relocate_round_trip(struct relocation *relocation)
 	if (r == 0 || r == -ENOTCONN)
 		finish_relocation(relocation);
 	else if (r == -ENXIO)
-		relocate_postpone_failback(relocation);
+		relocate_cancel_failback(relocation);
 	else
 		leave_to_cluster(relocation, r);
 	return true;

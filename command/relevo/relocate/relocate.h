@@ -31,15 +31,8 @@ bool relocate_away(struct relocation *relocation);
 /* Waits until nodes and DRBD resources are healthy. Returns 0 or -errno, such as -EINTR. */
 int relocate_await_health(struct relocation *relocation);
 
-/*
- * Ends this relocation's bans and standbys, and keeps the services where they are, so that none
- * returns before its host has been checked. If this process dies, the cluster fails back after
- * `limit_ms` and `extra_s`. Returns 0 or -errno.
- */
-int relocate_hold(struct relocation *relocation, long extra_s);
-
-/* After the failback of a drill was refused: keeps the services where they are for a week. */
-void relocate_postpone_failback(struct relocation *relocation);
+/* After a drill's failback was refused: ends the drill, and leaves the services where they are. */
+void relocate_cancel_failback(struct relocation *relocation);
 
 /*
  * Fails back the services that are not on their `home`. Waits for healthy nodes and DRBD resources,

@@ -19,6 +19,7 @@
 #include "cluster/history.h"
 #include "cluster/scheduler.h"
 #include "fencing/sbd_config.h"
+#include "relocate/failback_check.h"
 #include "relocate/migrations.h"
 #include "relocate/relocate.h"
 #include "relocate/relocation.h"
@@ -170,14 +171,16 @@ static enum exit_code fail_back_drill(struct takeover *takeover)
 	relocation->marker = *takeover->resumption->command;
 	relocation->marker.name = takeover->earlier.marker.name;
 	relocation->marker.detail = takeover->earlier.marker.detail;
-	if (relocate_hold(relocation, 0) < 0)
+	if (!failback_check_homes(relocation)) {
+		relocate_cancel_failback(relocation);
 		return EXIT_PROBLEM;
+	}
 	deadline = deadline_in(relocation->timeout_ms);
 	if (timed_constraints_lift(&deadline, why) < 0)
 		return report_unfinished(takeover, why);
 	r = relocate_fail_back(relocation, keep_constraints);
 	if (r == -ENXIO)
-		relocate_postpone_failback(relocation);
+		relocate_cancel_failback(relocation);
 	if (r == -ENXIO || r == -EINPROGRESS)
 		return EXIT_PROBLEM;
 	if (r < 0)

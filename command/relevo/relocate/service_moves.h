@@ -32,6 +32,7 @@ struct service_move {
 	bool left;            /* it was seen elsewhere, or stopped, since the relocation began */
 	bool is_kept_stopped; /* the administrator has stopped it, or an earlier member of its group
 			       */
+	bool may_stay;        /* its failback is cancelled */
 	struct service_stay *stays;
 	int stay_count;
 };

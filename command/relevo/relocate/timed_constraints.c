@@ -120,8 +120,6 @@ void timed_constraints_add(
 	for (int i = 0; i < services->count; i++) {
 		const struct service_move *service = &services->each[i];
 		const char *role = service->kind == MOVE_PROMOTED ? "Promoted" : NULL;
-		const char *place = move_current_place(service);
-		bool has_place = *place && !strchr(place, ' ');
 
 		if (service->change == MOVE_NONE || service->kind == MOVE_CLONE ||
 			!*service->home || strchr(service->home, ' ') ||
@@ -129,10 +127,6 @@ void timed_constraints_add(
 			continue;
 		add_location(constraints, "home", i, service->top, service->home, role, "INFINITY",
 			timed->failback_from, timed->failback_until);
-		if (timed->holds)
-			add_location(constraints, "stay", i, service->top,
-				has_place ? place : service->home, role,
-				has_place ? "INFINITY" : "0", 0, timed->failback_from);
 	}
 }
 

@@ -27,9 +27,8 @@ struct timed_constraints {
 	bool promoted;      /* only its promoted instance must leave */
 	const char *nodes[CLUSTER_NODES_MAX + 1]; /* ends with NULL */
 	time_t away_until;                        /* the end of the ban or standby */
-	bool holds; /* the services stay where they are until the failback */
-	time_t failback_from, failback_until;   /* the period of the failback */
-	const struct relocation_marker *marker; /* is written with them; or NULL */
+	time_t failback_from, failback_until;     /* the period of the failback */
+	const struct relocation_marker *marker;   /* is written with them; or NULL */
 };
 
 /* A constraint that leads a resource to a node. The strings belong to the CIB. */

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* failback_check: a ban has the id that crm_resource --ban gives it, so that --clear removes it. */
+#include "relocate/failback_check.h"
+
+#include <libxml/tree.h>
+#include <string.h>
+
+#include "base/deadline.h"
+#include "base/log.h"
+#include "cli/arena.h"
+#include "cli/message.h"
+#include "cli/xml_edit.h"
+#include "cluster/cib_draft.h"
+#include "relocate/migration_targets.h"
+#include "relocate/relocation.h"
+#include "relocate/service_moves.h"
+
+static void ban_from_target(struct relocation *relocation, const struct service_move *vm)
+{
+	struct deadline deadline = deadline_in(relocation->timeout_ms);
+	struct cib_draft draft = draft_begin(NULL);
+	char why[REASON_MAX];
+
+	xml_add(draft_section(draft.cib, "constraints"), "rsc_location", "id",
+		arena_printf("cli-ban-%s-on-%s", vm->top, vm->to), "rsc", vm->top, "role",
+		"Started", "node", vm->to, "score", "-INFINITY", NULL);
+	if (draft_commit(&draft, &deadline, why) < 0)
+		relocate_record_problem(
+			relocation, "cannot keep '%s' off '%s': %s", vm->id, vm->to, why);
+	else
+		relocate_record_problem(relocation,
+			"'%s' is now banned from '%s' (after the repair: crm_resource --clear --resource %s --node %s)",
+			vm->id, vm->to, vm->top, vm->to);
+}
+
+bool failback_check_moves(
+	struct relocation *relocation, const struct service_moves *moves, const xmlDoc *cib)
+{
+	const char **faults = migration_targets_find_faults(moves, cib, false);
+	bool is_fit = true;
+
+	for (int i = 0; i < moves->count; i++) {
+		const struct service_move *vm = &moves->each[i];
+
+		if (!faults[i])
+			continue;
+		if (relocation->marker.kind != RELOCATION_DRILL)
+			return cli_error(0, NULL, "nothing was moved: %s", faults[i]) == EXIT_OK;
+		relocate_record_problem(relocation, "%s", faults[i]);
+		if (*vm->to && strcmp(vm->to, vm->home) != 0)
+			ban_from_target(relocation, vm);
+		is_fit = false;
+	}
+	return is_fit;
+}
+
+bool failback_check_homes(struct relocation *relocation)
+{
+	const struct service_moves *services = &relocation->record->services;
+	struct service_moves returns = { .each = arena_alloc(
+						 (size_t)services->count * sizeof(*returns.each)) };
+
+	for (int i = 0; i < services->count; i++) {
+		const struct service_move *service = &services->each[i];
+		const char *place = move_current_place(service);
+
+		/* A VM that is still on its way will arrive on its target. */
+		if (!*place || strchr(place, ' ') || move_is_home(service))
+			place = service->to;
+		if (move_leaves(service) && *place && *service->home &&
+			strcmp(place, service->home) != 0 && !service->is_kept_stopped)
+			returns.each[returns.count++] = (struct service_move){ .id = service->id,
+				.top = service->top,
+				.change = MOVE_RESTART,
+				.home = place,
+				.to = service->home };
+	}
+	return failback_check_moves(relocation, &returns, relocation->cib);
+}
