@@ -366,9 +366,11 @@ add_disk_to_backup() { # TARGET PATH
 	clustered db
 	clustered renamed
 	echo unknown >"$disk.removed"
-	refused "'$disk.removed'" "$backup" --replace
+	# A VM of another name may have the UUID because it was imported from the same file.
+	refused "add hda=$disk.now" "$backup" --replace hdb="$disk.elsewhere"
+	refused "'$disk.removed'" "$backup" --replace hda="$disk.now"
 	[ "$(cat "$disk.now" "$disk.removed" | xargs)" = "renamed unknown" ]
-	run -0 relevo restore "$backup" --replace hdb="$disk.elsewhere"
+	run -0 relevo restore "$backup" --replace hda="$disk.now" hdb="$disk.elsewhere"
 	[[ $output = *"$disk.added"* ]] || fail "$output"
 	has_backup_data "$disk.now"
 	has_backup_data "$disk.elsewhere" hdb

@@ -15,6 +15,5 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	text[strcspn(text, "\1")] = '\0';
 	host_facts_parse(&facts, "a", arena_printf("\1xen\n%s", text));
 	MUST(facts.memory >= 0 && facts.free_memory >= 0);
-	host_facts_free(&facts, 1);
 	return 0;
 }

@@ -9,10 +9,12 @@
 #include "cib/cib.h"
 #include "command/relevo/cli/arena.h"
 #include "command/relevo/cli/message.h"
-#include "command/relevo/guest/drbd_config.h"
+#include "command/relevo/cli/xml_edit.h"
+#include "command/relevo/guest/drbd/drbd_config.h"
 #include "command/relevo/guest/guest.h"
 #include "command/relevo/guest/guest_parts.h"
 #include "command/relevo/guest/guest_read.h"
+#include "command/relevo/guest/storage_users.h"
 #include "command/relevo/remote/cib_remove.h"
 #include "command/relevo/remote/host_facts.h"
 #include "command/relevo/remote/plan.h"
@@ -55,6 +57,23 @@ static const char other_text[] =
 	"<domain type='kvm'><name>g1</name><memory unit='MiB'>1024</memory><devices>"
 	"<disk type='block' device='disk'><source dev='/dev/drbd1'/><target dev='vda'/></disk>"
 	"</devices></domain>\n";
+
+/* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): the linker's name */
+void __wrap_host_call_all(
+	const char *self, struct host_call calls[], int count, const struct deadline *deadline);
+
+/* No host has a link or a backing file. */
+void __wrap_host_call_all(
+	const char *self, struct host_call calls[], int count, const struct deadline *deadline)
+{
+	(void)self;
+	(void)deadline;
+	for (int i = 0; i < count; i++) {
+		calls[i].status = 0;
+		calls[i].text = strdup("");
+	}
+}
+/* NOLINTEND(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp) */
 
 static void test_cut(void)
 {
@@ -136,6 +155,7 @@ static void make_guest(struct guest *guest, const char *tags, long long size, co
 		.uri = "qemu:///system",
 		.file = "/etc/relevo/g5.xml",
 		.domain = "g5",
+		.users = arena_alloc(sizeof(*guest->users)),
 	};
 
 	guest->cib = xml_read(cib_text, strlen(cib_text));
@@ -324,10 +344,10 @@ static void test_remove_shared(void)
 	reply = guest.reply[1];
 	guest.reply[1] = NULL;
 	if (asprintf(&guest.reply[1],
-		    "%s\1other /etc/libvirt/qemu/x.xml\n"
+		    "%s\1drbd\n%s\1name\nb\n\1other /etc/libvirt/qemu/x.xml\n"
 		    "<domain><name>x</name><devices><disk><source dev='/dev/drbd/by-res/r5/0'/></disk>"
 		    "</devices></domain>",
-		    reply) < 0)
+		    reply, xml_dump(xmlDocGetRootElement(guest.facts[1].drbd), false)) < 0)
 		exit(1);
 	same_text(guest_find_disk_user(&guest, NULL), "x",
 		"another guest on one of the hosts has its disk");
@@ -351,7 +371,6 @@ static void test_remove_snapshot(void)
 		host_facts_parse(&facts, "a", reply);
 		same(host_find_snapshot(&facts, &facts.volume[0]) == &facts.volume[1], !thin,
 			thin ? "a thin snapshot stays without its origin" : "another one does not");
-		host_facts_free(&facts, 1);
 	}
 }
 
@@ -540,7 +559,6 @@ static void test_many_tags(void)
 	snprintf(text, sizeof(text), "\1volumes\n  /dev/vg/r5|vg|4194304|%0245d,relevo.g50||\n", 0);
 	host_facts_parse(&facts, "a", text);
 	same_text(strchr(facts.volume[0].tags, ','), ",relevo.g50", "a long list of tags is whole");
-	host_facts_free(&facts, 1);
 }
 
 /* A resource of DRBD 8.4 whose last volume is Inconsistent. */

@@ -13,7 +13,6 @@ static struct host_facts parse(const char *text)
 	struct host_facts facts;
 
 	host_facts_parse(&facts, "a", text);
-	host_facts_free(&facts, 1);
 	return facts;
 }
 

@@ -10,7 +10,7 @@
 #include "cib/cib.h"
 #include "cluster/constraints.h"
 #include "cluster/history.h"
-#include "guest/drbd_config.h"
+#include "guest/drbd/drbd_config.h"
 #include "tap.h"
 
 static xmlDoc *read_document(const char *text, bool frozen)

@@ -16,10 +16,10 @@
 #include "cli/message.h"
 #include "cli/words.h"
 #include "cli/xml_edit.h"
-#include "guest/drbd_create.h"
+#include "guest/drbd/drbd_create.h"
+#include "guest/drbd/new_drbd.h"
 #include "guest/guest.h"
 #include "guest/host_list.h"
-#include "guest/new_drbd.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
 

@@ -7,9 +7,9 @@
 
 #include "cli/message.h"
 #include "cluster/cib_draft.h"
+#include "guest/drbd/new_drbd.h"
 #include "guest/guest.h"
 #include "guest/host_list.h"
-#include "guest/new_drbd.h"
 #include "remote/plan.h"
 
 /* New entries for a CIB. Ids of sets, options and constraints are made unique in it. */

@@ -66,10 +66,13 @@ struct guest {
 	const char *hosts[PLAN_HOSTS + CLUSTER_NODES_MAX];
 	struct host_facts facts[PLAN_HOSTS];
 	char *reply[PLAN_HOSTS + CLUSTER_NODES_MAX]; /* each host's reply to relevo_guest_facts */
-	int count, queried;      /* hosts that may run this VM, and all that were queried */
-	const char *unreachable; /* another VM host that did not answer, or NULL */
-	const char *missing;     /* one that guest_read_online() has left out, or NULL */
-	const char *all;         /* the hosts that may run this VM, "a b" */
+	const char
+		*silence[PLAN_HOSTS + CLUSTER_NODES_MAX]; /* why a host has not answered, or NULL */
+	struct storage_users *users; /* what the replies say of other VMs, once someone has asked */
+	int count, queried;          /* hosts that may run this VM, and all that were queried */
+	const char *unreachable;     /* another VM host that did not answer, or NULL */
+	const char *missing;         /* one that guest_read_online() has left out, or NULL */
+	const char *all;             /* the hosts that may run this VM, "a b" */
 
 	char on[CLUSTER_NAME_MAX]; /* the host that runs the VM, or "" */
 	xmlDoc *xml;               /* the definition; NULL if no host has it */

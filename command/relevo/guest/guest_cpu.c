@@ -14,11 +14,11 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "cli/xml_edit.h"
 #include "cluster/allow_list.h"
 #include "guest/guest.h"
 #include "guest/guest_read.h"
 #include "guest/hypervisor.h"
-#include "guest/xml_edit.h"
 #include "libvirt/virt_xml.h"
 #include "remote/host_facts.h"
 #include "remote/reply.h"
@@ -227,14 +227,12 @@ const char *guest_note_shared_cores(const struct guest *guest, long vcpus)
 	cib_each_of_agent (vm, xmlDocGetRootElement(guest->cib), domain_agent) {
 		const char *host = allow_list_local_host(vm), *text;
 		struct domain_size size;
-		size_t length;
 
 		if (vm == guest->primitive || !guest_is_pinned(vm) || !host ||
 			!host_name_equal(host, guest->hosts[0]))
 			continue;
-		text = reply_part(guest->reply[0],
-			arena_printf("other %s", cib_parameter(vm, "config")), &length);
-		if (domain_size_parse(text, length, &size) == 0)
+		text = guest_resource_file(guest, 0, vm);
+		if (domain_size_parse(text, strlen(text), &size) == 0)
 			vcpus += (long)size.cpus;
 	}
 	if (!guest->facts->cpus || vcpus <= guest->facts->cpus)

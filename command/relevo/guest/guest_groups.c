@@ -58,7 +58,6 @@ static void read_other_groups(const struct guest *guest)
 			words_add(&other_groups.uuid, arena_printf("%s", facts.group[j].uuid));
 			words_add(&other_groups.wwns, arena_printf("%s", facts.group[j].wwns));
 		}
-		host_facts_free(&facts, 1);
 		free(calls[i].text);
 	}
 }

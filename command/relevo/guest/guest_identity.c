@@ -15,11 +15,12 @@
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/message.h"
+#include "cli/xml_edit.h"
 #include "guest/guest.h"
 #include "guest/hypervisor.h"
+#include "guest/vm_definition.h"
 #include "guest/xl_config.h"
 #include "guest/xl_definition.h"
-#include "guest/xml_edit.h"
 #include "libvirt/virt_xml.h"
 #include "remote/reply.h"
 
@@ -39,43 +40,25 @@ bool guest_has_seed(const struct guest *guest, int host, const char *path)
 	return size == strlen(guest->uuid) + 1 && strncmp(owner, guest->uuid, size - 1) == 0;
 }
 
-/* True if an attribute or the text of the element, or of one below it, is the value. */
-static bool has_value(const xmlNode *element, const char *value)
+static bool refers_to(const struct vm_definition *definition, const char *path)
 {
-	for (const xmlAttr *attribute = element->properties; attribute; attribute = attribute->next)
-		if (strcasecmp(xml_get(element, (const char *)attribute->name), value) == 0)
-			return true;
-	if (!xml_child(element, NULL))
-		return strcasecmp(xml_text(element), value) == 0;
-	xml_each (child, element, NULL)
-		if (has_value(child, value))
+	for (const struct vm_reference *each = definition->references; each; each = each->next)
+		if (strcmp(each->path, path) == 0)
 			return true;
 	return false;
 }
 
-static bool mentions(const char *text, size_t size, const char *value)
-{
-	xmlDoc *document = *value ? xml_read(text, size) : NULL;
-	bool found = document && has_value(xmlDocGetRootElement(document), value);
-
-	xmlFreeDoc(document);
-	return found;
-}
-
 /* libvirt invents a UUID for a definition that has none. Then a common disk identifies the VM. */
-static bool is_same_guest(
-	const struct guest *guest, const struct domain_xml *domain, const char *text, size_t size)
+static bool is_same_guest(const struct guest *guest, const struct vm_definition *domain)
 {
 	bool has_disk = false;
 
-	if (strcmp(domain->name, guest->domain) != 0)
-		return false;
 	if (*domain->uuid && *guest->uuid)
 		return strcmp(domain->uuid, guest->uuid) == 0;
 	for (int i = 0; i < guest->disks; i++) {
 		if (guest->disk[i].read_only || !*guest->disk[i].path)
 			continue;
-		if (mentions(text, size, guest->disk[i].path))
+		if (refers_to(domain, guest->disk[i].path))
 			return true;
 		has_disk = true;
 	}
@@ -84,13 +67,11 @@ static bool is_same_guest(
 
 static enum guest_domain identify(const struct guest *guest, const char *text, size_t size)
 {
-	struct domain_xml domain;
-	const char *why;
+	const struct vm_definition *domain = vm_definition_read(text, size, "");
 
-	if (domain_xml_parse(text, size, &domain, &why) < 0 ||
-		strcmp(domain.name, guest->domain) != 0)
+	if (!domain || domain->is_xl || strcmp(domain->name, guest->domain) != 0)
 		return GUEST_NO_DOMAIN;
-	return is_same_guest(guest, &domain, text, size) ? GUEST_OWN_DOMAIN : GUEST_OTHER_DOMAIN;
+	return is_same_guest(guest, domain) ? GUEST_OWN_DOMAIN : GUEST_OTHER_DOMAIN;
 }
 
 bool guest_is_own_definition(const struct guest *guest, const char *text, size_t size)
@@ -98,40 +79,28 @@ bool guest_is_own_definition(const struct guest *guest, const char *text, size_t
 	return identify(guest, text, size) == GUEST_OWN_DOMAIN;
 }
 
+struct words guest_list_other_definitions(const struct guest *guest, int host)
+{
+	struct words texts = { 0 };
+
+	for (int i = 0; i < guest->count; i++)
+		for (struct reply_cursor part = { .rest = guest->reply[i] };
+			(host < 0 || i == host) && reply_next(&part);)
+			if (strcmp(part.name, "other") == 0 && *part.text)
+				words_add(&texts, part.text);
+	return texts;
+}
+
 enum guest_domain guest_identify_domain(const struct guest *guest, int host)
 {
+	struct words others = guest_list_other_definitions(guest, host);
 	size_t size;
 	const char *text = reply_part(guest->reply[host], "running", &size);
 	enum guest_domain found = identify(guest, text, size);
 
-	for (text = guest->reply[host];
-		found == GUEST_NO_DOMAIN && *(text = reply_part(text, "other", &size));
-		text += size)
-		found = identify(guest, text, size);
+	for (int i = 0; i < others.count && found == GUEST_NO_DOMAIN; i++)
+		found = identify(guest, others.word[i], strlen(others.word[i]));
 	return found;
-}
-
-const char *guest_find_referrer(const struct guest *guest, const char *value)
-{
-	cib_each_primitive (primitive, xmlDocGetRootElement(guest->cib))
-		xml_each (set, primitive, "instance_attributes")
-			if (primitive != guest->primitive && *value && has_value(set, value))
-				return xml_get(primitive, "id");
-	for (int i = 0; i < guest->queried; i++) {
-		size_t size;
-
-		for (const char *text = guest->reply[i]; *(text = reply_part(text, "other", &size));
-			text += size) {
-			struct domain_xml domain;
-			const char *why;
-
-			if (mentions(text, size, value) &&
-				domain_xml_parse(text, size, &domain, &why) == 0 &&
-				!is_same_guest(guest, &domain, text, size))
-				return arena_printf("%s", domain.name);
-		}
-	}
-	return NULL;
 }
 
 /* The parameter name replaces the name in the file, as a later statement does. */
@@ -157,37 +126,16 @@ const char *guest_host_definition(const struct guest *guest, int host, size_t *r
 	return text;
 }
 
-/* relevo_xl_definitions adds a newline to each file. */
-static bool is_own_xl_file(const struct guest *guest, const char *text, size_t size)
-{
-	for (int i = 0; i < guest->count; i++) {
-		size_t own_size;
-		const char *own = reply_part(guest->reply[i], "file", &own_size);
-
-		if (own_size && size == own_size + 1 && memcmp(text, own, own_size) == 0)
-			return true;
-	}
-	return false;
-}
-
 /* Xen runs only one VM of a name. The file of an adopted VM still names its old disks. */
-const char *guest_other_xl_definition(
-	const struct guest *guest, const char *text, size_t size, bool is_of_resource)
+bool guest_is_own_xl_file(
+	const struct guest *guest, const char *text, const char *name, const char *uuid)
 {
-	static const char unnamed[] = "a VM of an xl file";
-	struct xl_definition xl;
-	struct domain_xml domain;
-	const char *why;
-
-	if (!is_of_resource && is_own_xl_file(guest, text, size))
-		return NULL;
-	if (xl_definition_read(text, size, unnamed, &xl) ||
-		domain_xml_parse(xl.xml, strlen(xl.xml), &domain, &why) < 0)
-		return xl_definition_guess(text, size, unnamed);
-	if (is_of_resource || strcmp(domain.name, guest->domain) != 0 ||
-		(*domain.uuid && *guest->uuid && strcmp(domain.uuid, guest->uuid) != 0))
-		return xl.xml;
-	return NULL;
+	for (int i = 0; i < guest->count;
+		i++) /* relevo_xl_definitions adds a newline to each file */
+		if (strcmp(text, arena_printf("%s\n", reply_text(guest->reply[i], "file"))) == 0)
+			return true;
+	return strcmp(name, guest->domain) == 0 &&
+	       (!*uuid || !*guest->uuid || strcmp(uuid, guest->uuid) == 0);
 }
 
 /* An xl file need not have a UUID, so its copies must say the same. */

@@ -7,6 +7,7 @@
 #include <stddef.h>
 
 #include "cli/message.h"
+#include "cli/words.h"
 #include "guest/guest.h"
 
 /* libvirt's AppArmor profile does not let a VM read below /etc. */
@@ -25,8 +26,9 @@ bool guest_is_own_definition(const struct guest *guest, const char *text, size_t
 enum guest_domain { GUEST_NO_DOMAIN, GUEST_OWN_DOMAIN, GUEST_OTHER_DOMAIN };
 enum guest_domain guest_identify_domain(const struct guest *guest, int host);
 
-/* Another VM or resource that refers to a path or a UUID, or NULL. */
-const char *guest_find_referrer(const struct guest *guest, const char *value);
+/* The texts of the definitions that other resources and libvirt have on a host, or with -1 on all.
+ */
+struct words guest_list_other_definitions(const struct guest *guest, int host);
 
 /* Refuses if the VM's file defines another VM on some host, or is that of another resource too. */
 enum exit_code guest_check_own_definition(const struct guest *guest);
@@ -37,8 +39,8 @@ enum exit_code guest_check_own_definition(const struct guest *guest);
  */
 const char *guest_host_definition(const struct guest *guest, int host, size_t *ret_size);
 
-/* An xl file of a host or of another resource as libvirt XML, or NULL if it describes this VM. */
-const char *guest_other_xl_definition(
-	const struct guest *guest, const char *text, size_t size, bool is_of_resource);
+/* True if an xl file, with its text and the VM's name and UUID in it, describes this VM. */
+bool guest_is_own_xl_file(
+	const struct guest *guest, const char *text, const char *name, const char *uuid);
 
 #endif

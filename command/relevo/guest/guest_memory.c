@@ -14,11 +14,12 @@
 #include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/message.h"
+#include "cli/xml_edit.h"
 #include "cluster/capacity.h"
 #include "cluster/memory_use.h"
 #include "guest/cib_entries.h"
 #include "guest/guest.h"
-#include "guest/xml_edit.h"
+#include "guest/hypervisor.h"
 #include "libvirt/virt_xml.h"
 #include "remote/plan_run.h"
 #include "remote/reply.h"
@@ -48,10 +49,7 @@ bool guest_counts_maximum(const xmlNode *primitive)
 long long guest_counted_memory(const struct guest *guest, int host, const xmlNode *primitive)
 {
 	const char *value = cib_option(primitive, "utilization", "host_memory");
-	auto_free char *xml = NULL;
 	long long bytes = 0;
-	const char *begin;
-	size_t size;
 
 	if (value)
 		return atoll(value) * MIB;
@@ -60,10 +58,7 @@ long long guest_counted_memory(const struct guest *guest, int host, const xmlNod
 		value_size(value, 1, &bytes);
 		return bytes;
 	}
-	begin = reply_part(guest->reply[host],
-		arena_printf("other %s", cib_parameter(primitive, "config")), &size);
-	xml = strndup(begin, size);
-	return guest_defined_memory(xml);
+	return guest_defined_memory(guest_resource_file(guest, host, primitive));
 }
 
 static void set_memory(xmlDoc *cib, const xmlNode *element, long long bytes)

@@ -15,11 +15,12 @@
 #include "base/host_name.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cli/xml_edit.h"
 #include "drbd/drbd.h"
-#include "guest/drbd_config.h"
+#include "guest/drbd/drbd_config.h"
 #include "guest/guest.h"
 #include "guest/guest_identity.h"
-#include "guest/xml_edit.h"
+#include "guest/vm_definition.h"
 #include "remote/host_facts.h"
 #include "remote/reply.h"
 #include "remote/volume.h"
@@ -74,28 +75,24 @@ static bool is_seed(const struct guest *guest, const char *path)
 	return false;
 }
 
-static void read_disk(struct guest *guest, const xmlNode *element)
+static void read_disk(struct guest *guest, const struct vm_reference *reference)
 {
-	const xmlNode *source = xml_child(element, "source"), *volume;
-	const char *path = xml_get(source, "dev"), *device = xml_get(element, "device");
 	struct guest_disk *disk = &guest->disk[guest->disks];
+	const char *path = reference->path;
+	const xmlNode *volume;
 
-	if (!*path)
-		path = xml_get(source, "file");
 	if (guest->disks == GUEST_DISKS || strlen(path) >= sizeof(disk->path) ||
-		strlen(xml_get(xml_child(element, "target"), "dev")) >= sizeof(disk->name)) {
+		strlen(reference->target) >= sizeof(disk->name)) {
 		guest->too_large = true;
 		return;
 	}
 	guest->disks++;
-	snprintf(
-		disk->name, sizeof(disk->name), "%s", xml_get(xml_child(element, "target"), "dev"));
+	snprintf(disk->name, sizeof(disk->name), "%s", reference->target);
 	snprintf(disk->path, sizeof(disk->path), "%s", path);
-	disk->read_only = strcmp(device, "cdrom") == 0 || strcmp(device, "floppy") == 0 ||
-			  xml_child(element, "readonly");
+	disk->read_only = reference->is_read_only;
 	disk->own = is_seed(guest, path);
-	disk->place = *xml_get(source, "file") && strncmp(path, "/dev/", 5) != 0 ? GUEST_IN_FILE
-										 : GUEST_ELSEWHERE;
+	disk->place = reference->is_file && strncmp(path, "/dev/", 5) != 0 ? GUEST_IN_FILE
+									   : GUEST_ELSEWHERE;
 	volume = guest_find_drbd_volume(guest, path);
 	if (volume) {
 		disk->place = GUEST_ON_MIRROR;
@@ -228,14 +225,12 @@ static void add_own_replica(
 
 void guest_find_parts(struct guest *guest)
 {
-	const xmlNode *devices =
-		guest->xml ? xml_child(xmlDocGetRootElement(guest->xml), "devices") : NULL;
 	const char *list = guest->primitive ? cib_parameter(guest->primitive, "mirrors") : "";
 	char name[DRBD_NAME_MAX + 1];
 	int length;
 
-	for (const xmlNode *disk = xml_child(devices, "disk"); disk; disk = xml_next(disk, "disk"))
-		read_disk(guest, disk);
+	vm_each_disk (disk, xmlDocGetRootElement(guest->xml))
+		read_disk(guest, &disk);
 	for (; sscanf(list, " %128s%n", name, &length) == 1; list += length)
 		add_mirror(guest, name);
 	for (int i = 0; i < guest->count; i++)
@@ -315,34 +310,6 @@ bool guest_has_volume(const struct guest *guest, int host, const struct host_vol
 	return is_tagged(guest, volume) || guest_has_tag(guest, volume, GUEST_TAG_KEPT) ||
 	       (names_volume(guest, host, volume->path) &&
 		       !backs_other_resource(guest, host, volume->path));
-}
-
-const char *guest_mirror_problem(const struct guest *guest, const char *mirror)
-{
-	static char why[256];
-
-	for (int i = 0; i < guest->replicas; i++) {
-		const struct drbd_replica *replica = &guest->replica[i];
-		struct drbd drbd;
-
-		if (strcmp(replica->mirror, mirror) != 0)
-			continue;
-		*why = '\0';
-		if (!drbd_read_host_state(replica->host, mirror, &drbd))
-			snprintf(why, sizeof(why),
-				drbd_has_too_many_volumes(replica->host, mirror)
-					? "has too many volumes on '%s'"
-					: "is not up on '%s'",
-				replica->host->host);
-		else if (!drbd_is_connected(&drbd))
-			snprintf(why, sizeof(why), "is not connected on '%s'", replica->host->host);
-		else if (*replica->backing && drbd.disk != DRBD_UPTODATE)
-			snprintf(why, sizeof(why), "is %s on '%s'", drbd_disk_name(drbd.disk),
-				replica->host->host);
-		if (*why)
-			return why;
-	}
-	return NULL;
 }
 
 const char *guest_job(const struct guest *guest, int host)
@@ -450,12 +417,5 @@ char *guest_running_xml(const struct guest *guest)
 
 xmlNode *guest_disk_element(const xmlDoc *document, const char *name, const char *path)
 {
-	const xmlNode *devices = xml_child(xmlDocGetRootElement(document), "devices");
-	xmlNode *disk = xml_child(devices, "disk");
-
-	while (disk && !((!name || xml_is(xml_child(disk, "target"), "dev", name)) &&
-			       (!path || xml_is(xml_child(disk, "source"), "file", path) ||
-				       xml_is(xml_child(disk, "source"), "dev", path))))
-		disk = xml_next(disk, "disk");
-	return disk;
+	return vm_find_disk(xmlDocGetRootElement(document), name, path).element;
 }

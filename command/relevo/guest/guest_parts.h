@@ -60,9 +60,6 @@ bool guest_owns_image(const struct guest *guest, int host, const struct guest_di
 /* True if a file is named after the VM, as "g5-vdb.raw" and "g5.log" are after g5. */
 bool guest_owns_file(const struct guest *guest, const char *path);
 
-/* Why a DRBD resource is not connected and UpToDate on all of its hosts, or NULL. */
-const char *guest_mirror_problem(const struct guest *guest, const char *mirror);
-
 /* True if the VM's definition is the same on all hosts. */
 bool guest_definitions_match(const struct guest *guest);
 

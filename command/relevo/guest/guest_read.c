@@ -32,6 +32,9 @@
 #include "guest/guest_parts.h"
 #include "guest/host_list.h"
 #include "guest/hypervisor.h"
+#include "guest/online_hosts.h"
+#include "guest/storage_users.h"
+#include "guest/vm_definition.h"
 #include "libvirt/virt_xml.h"
 #include "remote/host_facts.h"
 #include "remote/plan_cluster.h"
@@ -93,12 +96,6 @@ static struct words list_vm_hosts(const xmlNode *cib)
 			words_add(&hosts, xml_get(node, "uname"));
 	}
 	return hosts.count && knows_vm_hosts(cib) ? hosts : all;
-}
-
-/* In a cluster without VMs, any node may have some that the cluster does not manage. */
-static bool may_run_guests(const xmlNode *cib, const char *node)
-{
-	return !cib_next_of_agent(cib, guest_agents, NULL) || host_list_may_have_vms(cib, node);
 }
 
 /* True if a list such as "a,b" has this host. */
@@ -231,27 +228,12 @@ static void read_definition(struct guest *guest)
 /* The command that prints the VM's state, the definitions of all VMs, and DRBD's files. */
 static struct commands facts_command(const struct guest *guest)
 {
-	struct words others = { 0 };
+	struct commands query =
+		shell_command("relevo_guest_facts %s %s %s", guest->file, guest->uri, guest->name);
 
-	cib_each_primitive (other, xmlDocGetRootElement(guest->cib))
-		if (other != guest->primitive && cib_kind(other) == KIND_GUEST &&
-			*hypervisor_resource_file(other))
-			words_add(&others, hypervisor_resource_file(other));
-	return shell_command(
-		"relevo_guest_facts %s %s %s %p", guest->file, guest->uri, guest->name, &others);
-}
-
-/* A guest node is itself a VM or a container, and is a host only if a VM runs inside it. */
-static bool is_host(const xmlNode *status, const xmlNode *cib, const struct node_status *node)
-{
-	if (!node->is_guest)
-		return true;
-	if (!node->runs_resources)
-		return false;
-	cib_each_of_agent (primitive, cib, guest_agents)
-		if (strcmp(status_active_node(status, xml_get(primitive, "id")), node->name) == 0)
-			return true;
-	return false;
+	shell_append(
+		&query, storage_users_query(xmlDocGetRootElement(guest->cib), guest->primitive));
+	return query;
 }
 
 /*
@@ -260,20 +242,21 @@ static bool is_host(const xmlNode *status, const xmlNode *cib, const struct node
  */
 static void query_other_hosts(struct guest *guest, struct commands query)
 {
-	const xmlNode *cib = xmlDocGetRootElement(guest->cib);
-	const xmlNode *status = monitor_status(guest->monitor);
-	struct host_call *calls = arena_alloc((size_t)status_count_nodes(status) * sizeof(*calls));
+	struct words hosts =
+		guest_list_online_hosts(xmlDocGetRootElement(guest->cib), guest->monitor);
+	struct host_call *calls = arena_alloc((size_t)hosts.count * sizeof(*calls));
 	struct deadline deadline = deadline_in(20000);
 	int count = 0;
 
-	status_each_node (node, status)
-		if (node.online && guest_host_number(guest, node.name) < 0 &&
-			is_host(status, cib, &node) && may_run_guests(cib, node.name))
-			calls[count++] = (struct host_call){ .host = node.name, .commands = query };
+	for (int i = 0; i < hosts.count; i++)
+		if (guest_host_number(guest, hosts.word[i]) < 0)
+			calls[count++] =
+				(struct host_call){ .host = hosts.word[i], .commands = query };
 	host_call_all(guest->self, calls, count, &deadline);
 	for (int i = 0; i < count; i++) {
 		if (calls[i].status != 0)
 			guest->unreachable = calls[i].host;
+		guest->silence[guest->queried] = calls[i].status != 0 ? calls[i].why : NULL;
 		guest->hosts[guest->queried] = calls[i].host;
 		guest->reply[guest->queried++] = calls[i].text;
 	}
@@ -419,7 +402,7 @@ static enum exit_code check_zone(const struct guest *guest, const char *zone)
 
 static enum exit_code begin_guest(struct guest *ret, const char *name)
 {
-	*ret = (struct guest){ .name = name, .all = "" };
+	*ret = (struct guest){ .name = name, .all = "", .users = arena_alloc(sizeof(*ret->users)) };
 	guest_groups_forget();
 	/* The name becomes part of paths and XPath expressions. */
 	if (!*name || strpbrk(name, "/ \t\r\n'\"\\$`;&|<>()[]{}*?#~!") || *name == '-' ||
@@ -446,17 +429,14 @@ static bool has_disk_outside(const struct guest *guest, const char *group)
 {
 	size_t size;
 	const char *text = guest_host_definition(guest, 0, &size);
-	xmlDoc *document = size ? xml_read(text, size) : NULL;
+	const struct vm_definition *definition = vm_definition_read(text, size, guest->id);
 	struct volume_id volume;
-	bool found = false;
 
-	xml_each (disk, xml_child(xmlDocGetRootElement(document), "devices"), "disk")
-		if (!xml_is(disk, "device", "cdrom") && !xml_child(disk, "readonly"))
-			found |=
-				!volume_parse(xml_get(xml_child(disk, "source"), "dev"), &volume) ||
-				strcmp(volume.group, group) != 0;
-	xmlFreeDoc(document);
-	return found;
+	vm_each_disk (disk, definition ? definition->domain : NULL)
+		if (!disk.is_read_only &&
+			(!volume_parse(disk.path, &volume) || strcmp(volume.group, group) != 0))
+			return true;
+	return false;
 }
 
 bool guest_has_private_disks(const struct guest *guest)
@@ -653,7 +633,6 @@ void guest_keep_hosts(struct guest *guest, const struct words *hosts)
 	guest->all = "";
 	for (int i = 0; i < count; i++) {
 		if (!words_contain(hosts, guest->hosts[i])) {
-			host_facts_free(&guest->facts[i], 1);
 			free(guest->reply[i]);
 			continue;
 		}
@@ -664,6 +643,7 @@ void guest_keep_hosts(struct guest *guest, const struct words *hosts)
 	for (int i = count; i < guest->queried; i++)
 		free(guest->reply[i]);
 	guest->queried = guest->count;
+	guest->users = arena_alloc(sizeof(*guest->users));
 	guest_groups_forget();
 	free(guest->text);
 	xmlFreeDoc(guest->xml);
@@ -678,7 +658,6 @@ void guest_keep_hosts(struct guest *guest, const struct words *hosts)
 
 void guest_free(struct guest *guest)
 {
-	host_facts_free(guest->facts, guest->count);
 	for (int i = 0; i < guest->queried; i++)
 		free(guest->reply[i]);
 	free(guest->text);

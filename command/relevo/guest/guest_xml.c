@@ -9,49 +9,38 @@
 #include <sys/random.h>
 
 #include "base/xml.h"
-#include "guest/xml_edit.h"
+#include "cli/arena.h"
+#include "cli/xml_edit.h"
+#include "guest/vm_definition.h"
 #include "libvirt/virt_xml.h"
 
 #define TEXT(text) ((const xmlChar *)(text))
 
-static void read_disk(const xmlNode *disk, struct guest_xml_disk *ret)
+static void read_disk(const struct vm_reference *disk, struct guest_xml_disk *ret)
 {
-	const xmlNode *source = xml_child(disk, "source");
-	const char *file = xml_get(source, "file"), *device = xml_get(source, "dev");
-
-	snprintf(ret->name, sizeof(ret->name), "%s", xml_get(xml_child(disk, "target"), "dev"));
-	snprintf(
-		ret->format, sizeof(ret->format), "%s", xml_get(xml_child(disk, "driver"), "type"));
-	snprintf(ret->place, sizeof(ret->place), "%s", *file ? file : device);
-	ret->block = !*file && *device;
-	ret->shareable = xml_child(disk, "shareable");
-	ret->read_only = xml_child(disk, "readonly") || xml_is(disk, "device", "cdrom") ||
-			 xml_is(disk, "device", "floppy");
-	if (!*ret->format)
-		strcpy(ret->format, "raw");
+	snprintf(ret->name, sizeof(ret->name), "%s", disk->target);
+	snprintf(ret->format, sizeof(ret->format), "%s", *disk->format ? disk->format : "raw");
+	snprintf(ret->place, sizeof(ret->place), "%s",
+		disk->is_file || disk->is_block ? disk->path : "");
+	ret->block = disk->is_block;
+	ret->shareable = disk->is_shareable;
+	ret->read_only = disk->is_read_only;
 }
 
 int guest_xml_read(const char *text, size_t size, struct guest_xml *ret)
 {
 	struct domain_xml domain;
-	const xmlNode *devices;
-	xmlDoc *document;
 	const char *why;
 
 	if (domain_xml_parse(text, size, &domain, &why) < 0 ||
 		domain_firmware_parse(text, size, &ret->firmware) < 0)
 		return -EBADMSG;
-	document = xml_read(text, size);
-	devices = xml_child(xmlDocGetRootElement(document), "devices");
 	ret->count = 0;
-	xml_each (disk, devices, "disk") {
-		if (ret->count == GUEST_XML_DISKS) {
-			xmlFreeDoc(document);
+	vm_each_disk (disk, xmlDocGetRootElement(arena_own_xml(xml_read(text, size)))) {
+		if (ret->count == GUEST_XML_DISKS)
 			return -E2BIG;
-		}
-		read_disk(disk, &ret->disks[ret->count++]);
+		read_disk(&disk, &ret->disks[ret->count++]);
 	}
-	xmlFreeDoc(document);
 	memcpy(ret->name, domain.name, sizeof(ret->name));
 	memcpy(ret->uuid, domain.uuid, sizeof(ret->uuid));
 	return 0;
@@ -86,7 +75,7 @@ static void set_text(xmlNode *parent, const char *name, const char *text)
 /* Keeps the attributes, because newer libvirt stores the file's format there. */
 static void set_nvram_path(xmlNode *nvram, const char *path)
 {
-	xmlNode *source = xml_child(nvram, "source");
+	xmlNode *source = vm_reference_of(nvram).source;
 	xmlChar *text;
 
 	if (source) {
@@ -132,7 +121,7 @@ static void convert_lun_to_disk(xmlNode *disk)
 static void write_disk(xmlNode *disk, const struct guest_xml_disk *target)
 {
 	static const char *const old[] = { "source", "backingStore", "mirror", "auth" };
-	xmlNode *driver = xml_child(disk, "driver"), *source = xml_child(disk, "source");
+	xmlNode *driver = xml_child(disk, "driver"), *source = vm_reference_of(disk).source;
 
 	if (!target->block || !xml_is(source, "dev", target->place))
 		convert_lun_to_disk(disk);
@@ -166,7 +155,7 @@ static void write_disks(xmlNode *devices, const struct guest_xml *guest)
 /* Only for an emulated TPM with an explicit path. libvirt finds the others by the VM's UUID. */
 static void set_tpm_path(xmlNode *tpm, const struct domain_firmware *firmware)
 {
-	xmlNode *backend = xml_child(tpm, "backend"), *source = xml_child(backend, "source");
+	xmlNode *backend = xml_child(tpm, "backend"), *source = vm_reference_of(backend).source;
 
 	if (!source || !xml_is(backend, "type", "emulator"))
 		return;
@@ -192,7 +181,7 @@ static void use_automatic_socket(xmlNode *channel)
 {
 	if (xml_is(channel, "type", "unix") &&
 		xml_is(xml_child(channel, "target"), "type", "virtio") &&
-		xml_is(xml_child(channel, "source"), "mode", "bind"))
+		xml_is(vm_reference_of(channel).source, "mode", "bind"))
 		xml_remove_all(channel, "source");
 }
 

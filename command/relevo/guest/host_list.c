@@ -11,9 +11,9 @@
 #include "cib/node_verdict.h"
 #include "cli/arena.h"
 #include "cli/message.h"
+#include "cli/xml_edit.h"
 #include "cluster/allow_list.h"
 #include "cluster/constraints.h"
-#include "guest/xml_edit.h"
 
 struct words host_list_of(const xmlNode *resource)
 {

@@ -109,15 +109,22 @@ const char *hypervisor_resource_file(const xmlNode *primitive)
 	return cib_parameter(primitive, *cib_parameter(primitive, "config") ? "config" : "xmfile");
 }
 
-/* The file of a resource, as a host has it. */
-static const char *find_file(
-	const struct guest *guest, const xmlNode *primitive, int host, size_t *ret_size)
+const char *guest_resource_file(const struct guest *guest, int host, const xmlNode *primitive)
 {
-	const char *part = primitive == guest->primitive
-				   ? "file"
-				   : arena_printf("other %s", hypervisor_resource_file(primitive));
+	if (!primitive)
+		return "";
+	return reply_text(guest->reply[host],
+		primitive == guest->primitive
+			? "file"
+			: arena_printf("other %s", hypervisor_resource_file(primitive)));
+}
 
-	return reply_part(guest->reply[host], part, ret_size);
+const struct vm_definition *guest_resource_definition(
+	const struct guest *guest, int host, const xmlNode *primitive)
+{
+	const char *text = guest_resource_file(guest, host, primitive);
+
+	return vm_definition_read(text, strlen(text), xml_get(primitive, "id"));
 }
 
 bool guest_has_xl_file(const struct guest *guest, const xmlNode *primitive)
@@ -127,8 +134,8 @@ bool guest_has_xl_file(const struct guest *guest, const xmlNode *primitive)
 	if (has_xl_parameters(primitive))
 		return true;
 	for (int i = 0; i < guest->count; i++) {
-		size_t size;
-		const char *text = find_file(guest, primitive, i, &size);
+		const char *text = guest_resource_file(guest, i, primitive);
+		size_t size = strlen(text);
 		char why[XL_CONFIG_WHY];
 		struct xl_config config;
 
@@ -145,13 +152,11 @@ const struct hypervisor *hypervisor_of_resource(const struct guest *guest, const
 	if (guest_has_xl_file(guest, primitive))
 		return &hypervisor_xen;
 	for (int i = 0; i < guest->count && found == &hypervisor_kvm; i++) {
-		size_t size;
-		const char *text = find_file(guest, primitive, i, &size);
-		xmlDoc *document = xml_read(text, size);
+		const struct vm_definition *definition =
+			guest_resource_definition(guest, i, primitive);
 
-		if (document)
-			found = hypervisor_of_domain(xmlDocGetRootElement(document));
-		xmlFreeDoc(document);
+		if (definition && !definition->is_xl)
+			found = hypervisor_of_domain(definition->domain);
 	}
 	return found;
 }

@@ -9,6 +9,7 @@
 #include "cli/message.h"
 #include "cli/words.h"
 #include "guest/guest.h"
+#include "guest/vm_definition.h"
 #include "remote/host_facts.h"
 
 /* Debian's package grub-xen-host has the kernels with which PV and PVH guests start. */
@@ -53,6 +54,12 @@ const struct hypervisor *hypervisor_of_this_host(void);
 /* The URI that the agent of a VM's resource uses, and the path of its file or "". */
 const char *hypervisor_resource_uri(const xmlNode *primitive);
 const char *hypervisor_resource_file(const xmlNode *primitive);
+
+/* The file of a VM's resource (or NULL) as one of the hosts of `guest` has it, or ""; and its
+ * model, or NULL. */
+const char *guest_resource_file(const struct guest *guest, int host, const xmlNode *primitive);
+const struct vm_definition *guest_resource_definition(
+	const struct guest *guest, int host, const xmlNode *primitive);
 
 /* Of any VM in the CIB, by its parameters or by its file on the hosts of `guest`. */
 const struct hypervisor *hypervisor_of_resource(

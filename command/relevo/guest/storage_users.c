@@ -1,106 +1,84 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* storage_users: reads the CIB, the VMs' definitions, their images' headers, and DRBD's files. */
+/*
+ * storage_users: a host is asked twice. It first sends its definitions and DRBD's configuration.
+ * Then it resolves the paths that these and the CIB name.
+ */
 #include "guest/storage_users.h"
 
 #include <ctype.h>
-#include <errno.h>
 #include <glob.h>
-#include <jansson.h>
 #include <libxml/tree.h>
-#include <limits.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <sys/sysmacros.h>
 #include <sys/utsname.h>
-#include <unistd.h>
 
-#include "base/child.h"
-#include "base/cleanup.h"
+#include "base/deadline.h"
 #include "base/file.h"
-#include "base/json.h"
+#include "base/host_name.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
+#include "cli/options.h"
 #include "cli/words.h"
+#include "cli/xml_edit.h"
 #include "cluster/cluster_tools.h"
-#include "guest/drbd_config.h"
-#include "guest/guest_status.h"
+#include "guest/drbd/drbd_config.h"
 #include "guest/hypervisor.h"
+#include "guest/online_hosts.h"
+#include "guest/vm_definition.h"
 #include "guest/xl_config.h"
-#include "guest/xl_definition.h"
-#include "guest/xml_edit.h"
-#include "libvirt/virt_files.h"
+#include "remote/disk_places.h"
 #include "remote/host_facts.h"
+#include "remote/reply.h"
+#include "remote/shell.h"
 #include "remote/ssh.h"
-#include "remote/volume.h"
 
-#define SAVED_CIB       "/var/lib/pacemaker/cib/cib.xml"
-#define TOOL_TIMEOUT_MS 60000
-#define TOOL_OUTPUT_MAX (64 << 20)
+#define SAVED_CIB "/var/lib/pacemaker/cib/cib.xml"
 
-struct reader {
-	struct storage_users *users;
-	struct storage_user *user; /* the one that is being read, and the last of the list */
-	const xmlNode *primitive;  /* its resource */
-	xmlDoc *drbd;
-	struct utsname host;
+#define QUERY_MS       120000
+#define OTHER_HOSTS_MS 20000
+
+/* A use whose links, pool and backing files its host has to resolve. */
+struct storage_question {
+	struct storage_question *next;
+	struct storage_use use;
+	const char *pool;
+	const xmlDoc *drbd; /* the host's configuration */
+	const char *uname;
+	bool has_top_layer;
 };
 
-static const char *copy(const char *text)
-{
-	return arena_printf("%s", text);
-}
+struct reader {
+	const struct storage_users *users;
+	struct storage_host *host;
+	struct storage_user *user; /* the one that is being read, and the last of the list */
+	const xmlNode *primitive;  /* of that user */
+	const char *reply;
+	struct host_facts facts; /* only DRBD's configuration and the host's uname */
+};
 
-/* A tool's output for free(), or NULL. If it `must_succeed`, its error makes the list unknown. */
-static char *run_tool(struct reader *reader, const char *const argv[], bool must_succeed)
-{
-	struct deadline deadline = deadline_in(TOOL_TIMEOUT_MS);
-	struct child child = { .argv = argv };
-	char *text = NULL;
-	size_t size;
-	int r = child_capture(&child, &deadline, TOOL_OUTPUT_MAX, &text, &size);
-
-	if (r == 0 && child.status == 0)
-		return text;
-	if (r < 0 && r != -ENOENT)
-		reader->users->failure = arena_printf("%s: %s", argv[0], strerror(-r));
-	if (r == 0 && must_succeed)
-		reader->users->failure = arena_printf("%s failed: %s", argv[0], child.first);
-	free(text);
-	return NULL;
-}
-
-static struct storage_user *add_user(
-	struct reader *reader, enum storage_source source, const char *kind, const char *name)
+static void add_user(
+	struct reader *reader, enum storage_source source, const char *kind, const char *id)
 {
 	struct storage_user *user = arena_alloc(sizeof(*user));
 
+	user->host = reader->host;
 	user->source = source;
-	user->title = arena_printf("%s '%s'", kind, name);
-	user->resource = user->name = user->uuid = user->firmware_store = "";
-	if (reader->user)
-		reader->user->next = user;
-	else
-		reader->users->first = user;
+	user->id = arena_printf("%s", id);
+	user->title = arena_printf("%s '%s'", kind, id);
+	user->resource = user->name = user->uuid = user->text = user->firmware_store = "";
+	*(reader->user ? &reader->user->next : &reader->host->first) = user;
 	reader->user = user;
-	return user;
 }
 
-static void append_use(struct reader *reader, struct storage_use use, const char *path)
+static void append_use(struct storage_use use, const char *path)
 {
 	struct storage_use *added = arena_alloc(sizeof(*added));
 
 	*added = use;
-	added->path = copy(path);
-	added->target = copy(use.target ? use.target : "");
-	added->format = copy(use.format ? use.format : "");
-	added->serial = copy(use.serial ? use.serial : "");
-	added->wwn = copy(use.wwn ? use.wwn : "");
-	added->user = reader->user;
-	added->next = reader->user->uses;
-	reader->user->uses = added;
+	added->path = path;
+	added->next = use.user->uses;
+	use.user->uses = added;
 }
 
 static const char *drbd_device(const xmlNode *volume)
@@ -109,311 +87,186 @@ static const char *drbd_device(const xmlNode *volume)
 }
 
 /* A DRBD device is also added by its number, because udev's links to it may be missing. */
-static void add_use(struct reader *reader, struct storage_use use, const char *path)
+static void add_use(
+	const struct storage_question *question, struct storage_use use, const char *path)
 {
-	const xmlNode *volume;
+	const xmlNode *volume = drbd_config_device(question->drbd, question->uname, path, -1);
 
-	if (*path != '/')
-		return;
-	append_use(reader, use, path);
-	volume = drbd_config_device(reader->drbd, reader->host.nodename, path, -1);
+	append_use(use, path);
 	if (use.role == STORAGE_DISK)
 		use.role = STORAGE_LAYER;
 	if (volume)
-		append_use(reader, use, drbd_device(volume));
+		append_use(use, drbd_device(volume));
+}
+
+/* Adds a use by its name, and notes it for the host to resolve. `pool` is "" for a path. */
+static void add_question(struct reader *reader, struct storage_use use, const char *pool)
+{
+	struct storage_question *question;
+
+	if (*use.path != '/' && !*pool)
+		return;
+	question = arena_alloc(sizeof(*question));
+	use.user = reader->user;
+	use.path = arena_printf("%s", use.path);
+	*question = (struct storage_question){ .use = use,
+		.pool = pool,
+		.drbd = reader->facts.drbd,
+		.uname = arena_printf("%s", reader->facts.name),
+		.has_top_layer = !*pool };
+	if (!*pool)
+		add_use(question, use, use.path);
+	if (strpbrk(use.path, "\t\n") || strpbrk(pool, "\t\n"))
+		return;
+	question->next = reader->host->questions;
+	reader->host->questions = question;
+}
+
+static struct storage_use plain_use(struct reader *reader, enum storage_role role, const char *path)
+{
+	return (struct storage_use){ .user = reader->user,
+		.role = role,
+		.path = path,
+		.target = "",
+		.format = "",
+		.serial = "",
+		.wwn = "" };
 }
 
 static void add_path(struct reader *reader, enum storage_role role, const char *path)
 {
-	add_use(reader, (struct storage_use){ .role = role }, path);
+	add_question(reader, plain_use(reader, role, path), "");
 }
 
-/* A definition need not name the backing files, so they are read from the images. */
-static void add_backing_files(struct reader *reader, struct storage_use use, const char *path)
+static void add_reference(
+	struct reader *reader, const struct vm_reference *reference, bool is_guessed)
 {
-	struct words seen = { 0 };
+	struct storage_use use =
+		plain_use(reader, reference->role == VM_FIRMWARE ? STORAGE_FIRMWARE : STORAGE_OTHER,
+			*reference->pool ? reference->volume : reference->path);
 
-	while (*path == '/' && strcmp(use.format, "raw") != 0 && !words_contain(&seen, path)) {
-		const char *argv[] = { "qemu-img", "info", "-U", "--output=json", path, NULL };
-		struct stat file; /* an image may be missing, or be a DRBD secondary */
-		auto_free char *text =
-			run_tool(reader, argv, stat(path, &file) == 0 && S_ISREG(file.st_mode));
-		json_auto_t *info = text ? json_read(text) : NULL;
-		const json_t *details =
-			json_object_get(json_object_get(info, "format-specific"), "data");
-		auto_free char *next = realpath(json_member(info, "full-backing-filename"), NULL);
-
-		add_use(reader, use, json_member(details, "data-file"));
-		words_add(&seen, path);
-		path = copy(next ? next : "");
-		use.format = copy(json_member(info, "backing-filename-format"));
-		add_use(reader, use, path);
+	if (reference->role == VM_DISK || reference->role == VM_LAYER) {
+		if (!reference->is_read_only && !reference->is_encrypted && !is_guessed)
+			use.role = reference->role == VM_DISK ? STORAGE_DISK : STORAGE_LAYER;
+		use.target = reference->target;
+		use.format = *reference->format ? reference->format : "raw";
+		use.serial = reference->serial;
+		use.wwn = reference->wwn;
+		use.block = reference->is_block;
+		use.shareable = reference->is_shareable;
 	}
+	add_question(reader, use, reference->pool);
 }
 
-/* libvirt knows the volumes of an active pool only. Most are named after the pool's directory. */
-static const char *find_volume(struct reader *reader, const char *pool, const char *volume)
-{
-	const char *argv[] = { "virsh", "-c", "storage:///system", "vol-path", "--pool", pool,
-		"--vol", volume, NULL };
-	char *text = run_tool(reader, argv, false);
-	const xmlNode *target;
-	xmlDoc *document;
-	const char *path;
-	size_t size;
-
-	if (text) {
-		path = arena_printf("%.*s", (int)strcspn(text, "\n"), text);
-		free(text);
-		return path;
-	}
-	text = file_text(arena_printf("/etc/libvirt/storage/%s.xml", pool), DOMAIN_XML_MAX, &size);
-	document = text ? xml_read(text, size) : NULL;
-	target = xml_child(xml_child(xmlDocGetRootElement(document), "target"), "path");
-	path = target ? arena_printf("%s/%s", xml_text(target), volume) : "";
-	xmlFreeDoc(document);
-	free(text);
-	return path;
-}
-
-/* The path that a <source> names, or "". */
-static const char *source_path(struct reader *reader, const xmlNode *source)
-{
-	static const char *const attributes[] = { "file", "dev", "dir", "path" };
-
-	for (size_t i = 0; i < ARRAY_SIZE(attributes); i++)
-		if (*xml_get(source, attributes[i]))
-			return xml_get(source, attributes[i]);
-	if (*xml_get(source, "volume"))
-		return find_volume(reader, xml_get(source, "pool"), xml_get(source, "volume"));
-	return xml_text(xml_child(source, "path"));
-}
-
-static void add_disk(struct reader *reader, const xmlNode *disk)
-{
-	const xmlNode *source = xml_child(disk, "source");
-	const char *path = source_path(reader, source);
-	const char *format = xml_get(xml_child(disk, "driver"), "type");
-	struct stat info;
-	struct storage_use use = {
-		.role = STORAGE_DISK,
-		.target = xml_get(xml_child(disk, "target"), "dev"),
-		.format = *format ? format : "raw",
-		.block = *xml_get(source, "dev") ||
-			 (*xml_get(source, "volume") && stat(path, &info) == 0 &&
-				 S_ISBLK(info.st_mode)),
-		.serial = xml_text(xml_child(disk, "serial")),
-		.wwn = xml_text(xml_child(disk, "wwn")),
-		.shareable = xml_child(disk, "shareable"),
-	};
-
-	if (xml_child(disk, "readonly") || xml_is(disk, "device", "cdrom") ||
-		xml_is(disk, "device", "floppy") || xml_child(disk, "encryption") ||
-		xml_child(source, "encryption"))
-		use.role = STORAGE_OTHER;
-	add_use(reader, use, path);
-	if (use.role == STORAGE_DISK)
-		use.role = STORAGE_LAYER;
-	add_backing_files(reader, use, path);
-	for (const xmlNode *layer = xml_child(disk, "backingStore"); layer;
-		layer = xml_child(layer, "backingStore"))
-		add_use(reader, use, source_path(reader, xml_child(layer, "source")));
-}
-
-static void add_firmware(struct reader *reader)
+/* Adds what a VM's definition (or NULL) refers to, to the present user. */
+static void add_definition(struct reader *reader, const struct vm_definition *definition)
 {
 	struct storage_user *user = reader->user;
-	struct domain_firmware *firmware = &user->firmware;
-	char path[PATH_MAX];
-	const char *name;
 
-	if (firmware->has_variables && !*firmware->variables && !firmware->variables_are_no_file)
-		snprintf(firmware->variables, sizeof(firmware->variables),
-			DOMAIN_NVRAM_FOLDER "/%s_VARS.fd", user->name);
-	add_path(reader, STORAGE_FIRMWARE, firmware->variables);
-	for (int i = 0; domain_firmware_tpm_file(firmware, i, &name, path); i++)
-		add_path(reader, STORAGE_FIRMWARE, path);
-}
-
-/* Adds what a VM's libvirt XML names to the current user. */
-static void add_definition(struct reader *reader, const char *text)
-{
-	struct storage_user *user = reader->user;
-	size_t size = strlen(text);
-	struct domain_xml domain;
-	const xmlNode *root;
-	xmlDoc *document;
-	const char *why;
-
-	if (domain_xml_parse(text, size, &domain, &why) < 0 ||
-		domain_firmware_parse(text, size, &user->firmware) < 0)
+	if (!definition)
 		return;
 	user->has_definition = true;
-	user->name = copy(domain.name);
-	if (*domain.uuid)
-		user->uuid = copy(domain.uuid);
-	add_firmware(reader);
-	document = xml_read(text, size);
-	root = xmlDocGetRootElement(document);
-	user->has_fixed_generation = *xml_text(xml_child(root, "genid"));
-	xml_each (item, xml_child(root, "os"), NULL) {
-		add_path(reader, STORAGE_OTHER, xml_get(xml_child(item, "source"), "dev"));
-		if (!xml_named(item, "nvram"))
-			add_path(reader, STORAGE_OTHER, xml_text(item));
-	}
-	xml_each (device, xml_child(root, "devices"), NULL)
-		if (xml_named(device, "disk"))
-			add_disk(reader, device);
-		else
-			add_path(reader, STORAGE_OTHER,
-				source_path(reader, xml_child(device, "source")));
-	xmlFreeDoc(document);
+	user->text = definition->text;
+	user->name = definition->name;
+	if (*definition->uuid)
+		user->uuid = definition->uuid;
+	user->firmware = definition->firmware;
+	user->has_fixed_generation = *xml_text(xml_child(definition->domain, "genid"));
+	for (const struct vm_reference *each = definition->references; each; each = each->next)
+		add_reference(reader, each, definition->is_guessed);
 }
 
-static void add_xl_disks(struct reader *reader, const char *text)
+/* The file of a VM's resource, as the host has it. */
+static const char *read_resource_file(const struct reader *reader, const xmlNode *primitive)
 {
-	struct xl_definition xl;
-	xmlDoc *document;
-
-	if (!xl_definition_read(text, strlen(text), reader->user->name, &xl) &&
-		!xl.has_unknown_disk)
-		add_definition(reader, xl.xml);
-	if (reader->user->has_definition)
-		return;
-	xl.xml = xl_definition_guess(text, strlen(text), "");
-	document = xml_read(xl.xml, strlen(xl.xml));
-	reader->user->has_definition = document != NULL;
-	xml_each (disk, xml_child(xmlDocGetRootElement(document), "devices"), "disk")
-		add_path(reader, STORAGE_OTHER, source_path(reader, xml_child(disk, "source")));
-	xmlFreeDoc(document);
+	return reply_text(
+		reader->reply, arena_printf("other %s", hypervisor_resource_file(primitive)));
 }
 
-/* Reads a <domain>, or the <domstatus> around it that libvirt keeps of a running VM. */
-static void add_domain_file(struct reader *reader, enum storage_source source, const char *path)
+/* relevo_xl_definitions adds a newline to each file. */
+static bool is_resource_xl_file(const struct reader *reader, const char *text)
 {
-	size_t size;
-	auto_free char *text = file_text(path, TOOL_OUTPUT_MAX, &size), *definition = NULL;
-	xmlDoc *document;
-	xmlNode *domain;
-
-	if (!text && errno != ENOENT)
-		reader->users->failure = arena_printf("'%s': %s", path, strerror(errno));
-	document = text ? xml_read(text, size) : NULL;
-	domain = xmlDocGetRootElement(document);
-	if (xml_named(domain, "domstatus") && xml_child(domain, "domain")) {
-		domain = xml_child(domain, "domain");
-		xmlFreeNode(xmlDocSetRootElement(document, domain));
-	}
-	definition = xml_named(domain, "domain") ? xml_write(document) : NULL;
-	if (definition && source == STORAGE_BY_LIBVIRT)
-		add_user(reader, source, "guest", xml_text(xml_child(domain, "name")));
-	else if (definition)
-		add_user(reader, source, "the guest in", path);
-	if (definition)
-		add_definition(reader, definition);
-	xmlFreeDoc(document);
-}
-
-static void add_domain_files(struct reader *reader, enum storage_source source, const char *pattern)
-{
-	glob_t found = { 0 };
-
-	glob(pattern, 0, NULL, &found);
-	for (size_t i = 0; i < found.gl_pathc; i++)
-		add_domain_file(reader, source, found.gl_pathv[i]);
-	globfree(&found);
-}
-
-static bool is_resource_file(const xmlNode *cib, const char *path)
-{
-	cib_each_primitive (primitive, cib)
-		if (cib_kind(primitive) == KIND_GUEST &&
-			file_is_same(hypervisor_resource_file(primitive), path))
+	cib_each_primitive (primitive, reader->users->cib)
+		if (cib_kind(primitive) == KIND_GUEST && *hypervisor_resource_file(primitive) &&
+			strcmp(text, arena_printf("%s\n", read_resource_file(reader, primitive))) ==
+				0)
 			return true;
 	return false;
 }
 
-static void add_xl_files(struct reader *reader, const xmlNode *cib)
+/* Adds the VMs of libvirt and xl. Without a CIB, each file in /etc/relevo counts as a resource. */
+static void add_host_definitions(struct reader *reader)
 {
-	glob_t found = { 0 };
+	for (struct reply_cursor part = { .rest = reader->reply }; reply_next(&part);) {
+		const char *path = part.detail;
+		bool is_libvirts = strncmp(path, "/etc/libvirt/", strlen("/etc/libvirt/")) == 0 ||
+				   strncmp(path, "/run/libvirt/", strlen("/run/libvirt/")) == 0;
+		bool is_xl = !is_libvirts && strcmp(part.name, "domain") == 0;
+		const struct vm_definition *definition;
 
-	glob("/etc/xen/{*,auto/*}", GLOB_BRACE, NULL, &found);
-	for (size_t i = 0; i < found.gl_pathc; i++) {
-		const char *path = found.gl_pathv[i];
-		size_t size;
-		auto_free char *text = file_text(path, DOMAIN_XML_MAX, &size);
-
-		if (!text && errno != ENOENT && errno != EISDIR && errno != EFBIG)
-			reader->users->failure = arena_printf("'%s': %s", path, strerror(errno));
-		if (!text || !xl_config_is(text, size) || !strstr(text, "disk") ||
-			is_resource_file(cib, path))
+		if (strcmp(part.name, "failure") == 0)
+			reader->host->places.failure = path;
+		if ((strcmp(part.name, "domain") != 0 && strcmp(part.name, "other") != 0) ||
+			(is_xl ? is_resource_xl_file(reader, part.text)
+			       : !is_libvirts && reader->users->cib))
 			continue;
-		add_user(reader, STORAGE_BY_XL, "the guest in", path);
-		add_xl_disks(reader, text);
+		definition = vm_definition_read(part.text, strlen(part.text), "");
+		if (!definition)
+			continue;
+		if (is_libvirts || (is_xl && *path != '/'))
+			add_user(reader, is_xl ? STORAGE_BY_XL : STORAGE_BY_LIBVIRT, "guest",
+				definition->name);
+		else
+			add_user(reader, is_xl ? STORAGE_BY_XL : STORAGE_BY_RESOURCE,
+				"the guest in", path);
+		add_definition(reader, definition);
 	}
-	globfree(&found);
 }
 
 /* For a resource without a file, libvirt has the definition. */
-static void adopt_domain(struct reader *reader)
+static const char *find_libvirt_definition(const struct storage_user *user)
 {
-	struct storage_user *user = reader->user;
-
-	for (const struct storage_user *domain = reader->users->first; domain != user;
-		domain = domain->next) {
-		if (domain->source != STORAGE_BY_LIBVIRT ||
+	for (const struct storage_user *domain = user->host->first; domain != user;
+		domain = domain->next)
+		if (domain->source == STORAGE_BY_LIBVIRT &&
 			strcmp(*user->uuid ? user->uuid : user->name,
-				*user->uuid ? domain->uuid : domain->name) != 0)
-			continue;
-		user->name = domain->name;
-		user->uuid = domain->uuid;
-		user->firmware = domain->firmware;
-		user->has_definition = domain->has_definition;
-		user->has_fixed_generation = domain->has_fixed_generation;
-		for (const struct storage_use *use = domain->uses; use; use = use->next)
-			append_use(reader, *use, use->path);
-		return;
-	}
+				*user->uuid ? domain->uuid : domain->name) == 0)
+			return domain->text;
+	return "";
 }
 
-/* Without its definition, a VM may use each volume of the DRBD resources that it names. */
+/* A resource may use each volume of the DRBD resources that it names. */
 static void add_mirrors(struct reader *reader, const char *list)
 {
 	const struct words *names = words_split_list(list);
 
 	for (int i = 0; i < names->count; i++) {
-		const xmlNode *resource = drbd_config_find(reader->drbd, names->word[i]);
+		const xmlNode *resource = drbd_config_find(reader->facts.drbd, names->word[i]);
 
-		xml_each (volume, drbd_config_host(resource, reader->host.nodename), "volume")
-			add_path(reader, STORAGE_LAYER, drbd_device(volume));
+		append_use(plain_use(reader, STORAGE_LAYER, NULL),
+			arena_printf(STORAGE_DRBD_PREFIX "%s", names->word[i]));
+		xml_each (volume, drbd_config_own_host(resource, &reader->facts), "volume")
+			if (!reader->user->has_definition)
+				add_path(reader, STORAGE_LAYER, drbd_device(volume));
 	}
 }
 
 static void add_guest(struct reader *reader, const xmlNode *primitive)
 {
-	const char *path = hypervisor_resource_file(primitive);
-	const char *name = cib_parameter(primitive, "name");
-	char *uuid = (char *)copy(cib_parameter(primitive, "uuid"));
+	const char *name = cib_parameter(primitive, "name"), *text;
+	char *uuid = (char *)arena_printf("%s", cib_parameter(primitive, "uuid"));
 	struct storage_user *user = reader->user;
-	auto_free char *text = NULL;
-	size_t size;
 
 	for (char *c = uuid; *c; c++)
 		*c = (char)tolower((unsigned char)*c);
 	user->uuid = uuid;
-	user->name = copy(*name ? name : xml_get(primitive, "id"));
-	user->firmware_store = copy(cib_parameter(primitive, "firmware_store"));
-	text = *path ? file_text(path, DOMAIN_XML_MAX, &size) : NULL;
-	if (text && xl_config_is(text, size))
-		add_xl_disks(reader, text);
-	else if (text)
-		add_definition(reader, text);
-	else if (!*path)
-		adopt_domain(reader);
-	if (*name)
-		user->name = copy(name);
-	if (!user->has_definition)
-		add_mirrors(reader, cib_parameter(primitive, "mirrors"));
+	user->name = *name ? name : user->id;
+	user->firmware_store = cib_parameter(primitive, "firmware_store");
+	text = *hypervisor_resource_file(primitive) ? read_resource_file(reader, primitive)
+						    : find_libvirt_definition(user);
+	add_definition(reader, vm_definition_read(text, strlen(text), user->name));
+	if (*name || !*user->name)
+		user->name = *name ? name : user->id;
 }
 
 /* SBD is the only fence device that stores data on its disks. */
@@ -428,204 +281,364 @@ static bool is_watcher(const xmlNode *primitive)
 		words_split("storage-mon HealthSMART diskd sg_persist mpathpersist"), type);
 }
 
+/* A rule may choose any of the values of a parameter, so all of them count. */
+static void add_parameters(struct reader *reader, const xmlNode *owner)
+{
+	enum storage_role role = is_watcher(reader->primitive) ? STORAGE_WATCHED : STORAGE_OTHER;
+
+	xml_each (set, owner, "instance_attributes")
+		xml_each (pair, set, "nvpair")
+			add_path(reader,
+				xml_is(pair, "name", "firmware_store") ? STORAGE_STORE : role,
+				xml_get(pair, "value"));
+}
+
+/* The value that counts may come from another set, by a reference. */
 static void add_parameter(const char *name, void *data)
 {
 	struct reader *reader = data;
+	const char *path = cib_parameter(reader->primitive, name);
 	enum storage_role role = is_watcher(reader->primitive) ? STORAGE_WATCHED : STORAGE_OTHER;
 
-	add_path(reader, strcmp(name, "firmware_store") == 0 ? STORAGE_STORE : role,
-		cib_parameter(reader->primitive, name));
+	for (const struct storage_use *use = reader->user->uses; use; use = use->next)
+		if (strcmp(use->path, path) == 0)
+			return;
+	add_path(reader, strcmp(name, "firmware_store") == 0 ? STORAGE_STORE : role, path);
 }
 
-static void add_resources(struct reader *reader, const xmlNode *cib)
+static void add_resource(struct reader *reader, const xmlNode *primitive)
 {
-	cib_each_primitive (primitive, cib) {
-		const char *id = xml_get(primitive, "id");
-		struct storage_user *user = add_user(reader, STORAGE_BY_RESOURCE, "resource", id);
-
-		if (reader->users->cluster_error == 0)
-			user->resource = copy(id);
-		reader->primitive = primitive;
-		cib_each_option(primitive, "instance_attributes", add_parameter, reader);
-		if (cib_agent(primitive) != primitive)
-			cib_each_option(
-				cib_agent(primitive), "instance_attributes", add_parameter, reader);
-		if (cib_kind(primitive) == KIND_GUEST)
-			add_guest(reader, primitive);
-	}
+	add_user(reader, STORAGE_BY_RESOURCE, "resource", xml_get(primitive, "id"));
+	if (reader->users->cluster_error == 0)
+		reader->user->resource = reader->user->id;
+	reader->primitive = primitive;
+	add_parameters(reader, primitive);
+	cib_each_option(primitive, "instance_attributes", add_parameter, reader);
+	cib_each_option(cib_agent(primitive), "instance_attributes", add_parameter, reader);
+	if (*cib_parameter(primitive, "vgname") && *cib_parameter(primitive, "lvname"))
+		add_path(reader, STORAGE_OTHER,
+			arena_printf("/dev/%s/%s", cib_parameter(primitive, "vgname"),
+				cib_parameter(primitive, "lvname")));
+	if (cib_kind(primitive) == KIND_GUEST)
+		add_guest(reader, primitive);
+	add_mirrors(reader, cib_parameter(primitive, "mirrors"));
 }
 
-/* While this host has none of the floating addresses, any floating section may become its own. */
-static void add_drbd_resources(struct reader *reader)
+/* While the host has none of the floating addresses, any floating section may become its own. */
+static void add_drbd_resource(struct reader *reader, const xmlNode *resource)
 {
-	drbd_config_each (resource, reader->drbd) {
-		const xmlNode *own = drbd_config_host(resource, reader->host.nodename);
+	const xmlNode *own = drbd_config_own_host(resource, &reader->facts);
 
-		add_user(reader, STORAGE_BY_DRBD, "DRBD resource", xml_get(resource, "name"));
-		xml_each (section, resource, "host") {
-			if (own ? section != own : !*xml_get(section, "floating"))
-				continue;
-			xml_each (volume, section, "volume") {
-				add_path(
-					reader, STORAGE_OTHER, xml_text(xml_child(volume, "disk")));
-				add_path(reader, STORAGE_OTHER,
-					xml_text(xml_child(volume, "meta-disk")));
-			}
+	add_user(reader, STORAGE_BY_DRBD, "DRBD resource", xml_get(resource, "name"));
+	xml_each (section, resource, "host") {
+		if (own ? section != own : !*xml_get(section, "floating"))
+			continue;
+		xml_each (volume, section, "volume") {
+			add_path(reader, STORAGE_OTHER, xml_text(xml_child(volume, "disk")));
+			add_path(reader, STORAGE_OTHER, xml_text(xml_child(volume, "meta-disk")));
 		}
 	}
 }
 
-/* Adds the output of drbdadm dump-xml. It also fails if no file matches `pattern`. */
-static void add_drbd_config(struct reader *reader, const char *const argv[], const char *pattern)
+static struct storage_host *new_host(const char *self, const char *name)
 {
-	const char *host = reader->host.nodename;
-	auto_free char *text = NULL, *addresses = NULL;
-	glob_t found = { 0 };
-	xmlDoc *config;
-	xmlNode *root;
+	struct storage_host *host = arena_alloc(sizeof(*host));
 
-	text = run_tool(reader, argv, glob(pattern, 0, NULL, &found) != GLOB_NOMATCH);
-	globfree(&found);
-	if (!text || !*text)
-		return;
-	config = host_parse_drbd(text, strlen(text));
-	if (!config) {
-		reader->users->failure = "the output of drbdadm dump-xml is not XML";
-		return;
-	}
-	root = xmlDocGetRootElement(config);
-	if (strstr(text, "<host floating="))
-		addresses = host_run(
-			host, host, shell_command("relevo_addresses"), TOOL_TIMEOUT_MS, NULL);
-	host_name_floating(root, host, addresses ? addresses : "");
-	if (!reader->drbd) {
-		reader->drbd = config;
-		return;
-	}
-	xmlAddChild(xmlDocGetRootElement(reader->drbd), xmlDocCopyNode(root, reader->drbd, 1));
-	xmlFreeDoc(config);
+	host->places = (struct disk_places){ .self = self, .host = name };
+	return host;
 }
 
-/* Reads /etc/drbd.conf, or a variant such as drbd-84.conf, and each file that a resource names. */
-static void read_drbd(struct reader *reader, const xmlNode *cib)
+struct storage_host *storage_users_add(
+	const struct storage_users *users, const char *host, const char *reply)
 {
-	static const char *const dump[] = { "drbdadm", "dump-xml", NULL };
-	struct words files = { 0 };
+	struct reader reader = {
+		.users = users, .host = new_host(users->self, host), .reply = reply
+	};
+	struct storage_host *last = users->hosts;
 
-	add_drbd_config(reader, dump, "/etc/drbd*.conf");
-	words_add(&files, "/etc/drbd.conf");
+	host_facts_parse(&reader.facts, host, reply);
+	if (*reply_text(reply, "drbd") && !reader.facts.drbd)
+		reader.host->places.failure = "the output of drbdadm dump-xml is not XML";
+	add_host_definitions(&reader);
+	cib_each_primitive (primitive, users->cib)
+		add_resource(&reader, primitive);
+	drbd_config_each (resource, reader.facts.drbd)
+		add_drbd_resource(&reader, resource);
+	while (last && last->next)
+		last = last->next;
+	if (last)
+		last->next = reader.host;
+	return reader.host;
+}
+
+struct commands storage_users_query(const xmlNode *cib, const xmlNode *except)
+{
+	struct words definitions = { 0 }, configurations = { 0 };
+	struct commands query;
+	glob_t found = { 0 };
+
 	cib_each_primitive (primitive, cib) {
 		const char *file = cib_parameter(primitive, "drbdconf");
-		const char *argv[] = { "drbdadm", "-c", file, "dump-xml", NULL };
 
-		if (*file && !words_contain(&files, file)) {
-			words_add(&files, file);
-			add_drbd_config(reader, argv, file);
-		}
+		if (*file && strcmp(file, "/etc/drbd.conf") != 0 &&
+			!words_contain(&configurations, file))
+			words_add(&configurations, file);
+		if (primitive != except && cib_kind(primitive) == KIND_GUEST &&
+			*hypervisor_resource_file(primitive))
+			words_add(&definitions, hypervisor_resource_file(primitive));
 	}
+	if (!cib)
+		glob("/etc/relevo/*.xml", 0, NULL, &found);
+	for (size_t i = 0; i < found.gl_pathc; i++)
+		words_add(&definitions, arena_printf("%s", found.gl_pathv[i]));
+	globfree(&found);
+	query = shell_command("relevo_definition_facts %p", &definitions);
+	shell_add(&query, "relevo_drbd_facts %p", &configurations);
+	return query;
 }
 
-static xmlDoc *read_cib(struct storage_users *users, const struct deadline *deadline)
+static void note_silence(struct storage_host *host, const struct host_call *call)
 {
-	auto_free char *text = NULL;
+	if (call->status == 0)
+		return;
+	host->places.is_silent = true;
+	host->places.failure = arena_printf("%s", call->why);
+}
+
+static struct storage_host *ask_hosts(
+	const struct storage_users *users, const struct words *hosts, long timeout_ms)
+{
+	struct host_call *calls = arena_alloc((size_t)hosts->count * sizeof(*calls));
+	struct commands query = storage_users_query(users->cib, NULL);
+	struct deadline deadline = deadline_in(timeout_ms);
+	struct storage_host *host = NULL;
+
+	for (int i = 0; i < hosts->count; i++)
+		calls[i] = (struct host_call){ .host = hosts->word[i], .commands = query };
+	host_call_all(users->self, calls, hosts->count, &deadline);
+	for (int i = 0; i < hosts->count; i++) {
+		host = storage_users_add(users, calls[i].host, arena_own(calls[i].text));
+		note_silence(host, &calls[i]);
+	}
+	return host;
+}
+
+static const xmlNode *read_cib(struct storage_users *users, const struct deadline *deadline)
+{
 	xmlDoc *cib = NULL;
+	const char *text;
 	size_t size;
 
 	users->cluster_error = cluster_read(CLUSTER_CIB, deadline, &cib, users->cluster_why);
-	if (users->cluster_error == 0)
-		return cib;
-	text = file_text(SAVED_CIB, CLUSTER_CIB_MAX, &size);
-	cib = text ? xml_read_bare(text, size) : NULL;
-	users->is_saved_cib = cib != NULL;
-	return cib;
+	if (users->cluster_error != 0) {
+		text = arena_own(file_text(SAVED_CIB, CLUSTER_CIB_MAX, &size));
+		cib = text ? xml_read_bare(text, size) : NULL;
+		users->is_saved_cib = cib != NULL;
+	}
+	return xmlDocGetRootElement(arena_own_xml(cib));
+}
+
+const char *storage_this_host(void)
+{
+	struct utsname host;
+
+	uname(&host);
+	return arena_printf("%s", host.nodename);
 }
 
 void storage_users_read(struct storage_users *ret, const struct deadline *deadline)
 {
-	struct reader reader = { .users = ret };
-	xmlDoc *cib;
+	struct words self = { 0 };
 
-	*ret = (struct storage_users){ 0 };
-	cib = read_cib(ret, deadline);
-	uname(&reader.host);
-	read_drbd(&reader, cib ? xmlDocGetRootElement(cib) : NULL);
-	add_domain_files(&reader, STORAGE_BY_LIBVIRT, "/etc/libvirt/qemu/*.xml");
-	add_domain_files(&reader, STORAGE_BY_LIBVIRT, "/etc/libvirt/libxl/*.xml");
-	add_domain_files(&reader, STORAGE_BY_LIBVIRT, DOMAIN_STATUS_DIR "/*.xml");
-	add_domain_files(&reader, STORAGE_BY_LIBVIRT, DOMAIN_STATUS_XEN "/*.xml");
-	if (cib)
-		add_resources(&reader, xmlDocGetRootElement(cib));
-	else
-		add_domain_files(&reader, STORAGE_BY_RESOURCE, "/etc/relevo/*.xml");
-	add_xl_files(&reader, cib ? xmlDocGetRootElement(cib) : NULL);
-	add_drbd_resources(&reader);
-	xmlFreeDoc(reader.drbd);
-	xmlFreeDoc(cib);
+	*ret = (struct storage_users){ .self = storage_this_host() };
+	ret->cib = read_cib(ret, deadline);
+	words_add(&self, ret->self);
+	ret->hosts = ask_hosts(ret, &self, QUERY_MS);
+	storage_users_locate(ret, &(struct words){ 0 });
 }
 
-const struct storage_user *storage_read_definition(const char *text)
+void storage_users_ask_others(const struct storage_users *users)
 {
-	struct storage_users users = { 0 };
-	struct reader reader = { .users = &users };
+	struct deadline deadline = deadline_in(cli_options.timeout);
+	char self[CLUSTER_NAME_MAX], why[REASON_MAX];
+	struct words all, others = { 0 };
+	xmlDoc *monitor = NULL;
 
-	add_user(&reader, STORAGE_BY_LIBVIRT, "guest", "");
-	add_definition(&reader, text);
-	return users.first;
-}
-
-/* The path without links in its directory, because the file itself may not exist. */
-static const char *resolve_directory(const char *path)
-{
-	const char *slash = strrchr(path, '/');
-	auto_free char *directory =
-		slash ? realpath(arena_printf("%.*s/", (int)(slash - path), path), NULL) : NULL;
-
-	return directory ? arena_printf("%s%s", directory, slash) : path;
-}
-
-/* The disk of a partition, or the file of a loop device (sysfs-block in Linux); otherwise NULL. */
-static const char *find_container(const char *path)
-{
-	auto_free char *text = NULL;
-	const char *directory;
-	struct stat info;
-	char value[PATH_MAX];
-	ssize_t size;
-
-	if (stat(path, &info) < 0 || !S_ISBLK(info.st_mode))
-		return NULL;
-	directory = arena_printf("/sys/dev/block/%u:%u", major(info.st_rdev), minor(info.st_rdev));
-	if (access(arena_printf("%s/partition", directory), F_OK) == 0) {
-		text = realpath(arena_printf("%s/..", directory), NULL);
-		return text ? arena_printf("/dev%s", strrchr(text, '/')) : NULL;
+	if (users->hosts->next || users->cluster_error)
+		return;
+	if (cluster_read(CLUSTER_MONITOR, &deadline, &monitor, why) < 0) {
+		users->hosts->places.failure = arena_printf("%s", why);
+		return;
 	}
-	size = file_read(arena_printf("%s/loop/backing_file", directory), value, sizeof(value));
-	return size > 1 ? arena_printf("%.*s", (int)size - 1, value) : NULL;
+	cluster_own_name(self, &deadline);
+	all = guest_list_online_hosts(users->cib, arena_own_xml(monitor));
+	for (int i = 0; i < all.count; i++)
+		if (!host_name_equal(all.word[i], self))
+			words_add(&others, all.word[i]);
+	ask_hosts(users, &others, OTHER_HOSTS_MS);
 }
 
-static bool is_within(const char *inner, const char *outer)
+/* An image that is declared raw by mistake still has its backing file, so each file is examined. */
+static const char *format_question(const struct storage_question *question, int number)
 {
-	for (; inner; inner = find_container(inner))
-		if (file_is_same(inner, outer))
-			return true;
-	return false;
+	const struct storage_use *use = &question->use;
+	const char *format = *use->format ? use->format : "raw";
+
+	if (*use->format && !use->block && strcmp(format, "raw") == 0)
+		format = "unknown";
+	return arena_printf("%d\t%s\t%s\t%s", number, strpbrk(format, "\t\n") ? "unknown" : format,
+		*question->pool ? question->pool : "/", use->path);
+}
+
+static void add_layer(struct storage_question *question, const char *path)
+{
+	struct storage_use use = question->use;
+	struct disk_places *places = &use.user->host->places;
+
+	use.is_indirect = true;
+	if (!question->has_top_layer) {
+		use.block = disk_place_of(places, path)->is_block;
+		question->use.path = path;
+		question->has_top_layer = true;
+	} else if (strcmp(path, use.path) == 0) {
+		return;
+	} else if (strcmp(use.format, "raw") == 0) {
+		/* The VM may have written that header itself, so it proves nothing about its disks.
+		 */
+		use.role = STORAGE_OTHER;
+		use.target = "";
+	} else if (use.role == STORAGE_DISK) {
+		use.role = STORAGE_LAYER;
+	}
+	add_use(question, use, path);
+}
+
+/* A line of the part "layers" has a question's number, and a path or else the reason for its lack.
+ */
+static void read_layers(struct storage_host *host, const char *reply)
+{
+	struct storage_question *question = host->questions;
+	struct words lines = reply_lines(reply, "layers");
+	long number = 0;
+
+	for (int i = 0; i < lines.count; i++) {
+		char *text;
+		long wanted = strtol(lines.word[i], &text, 10);
+
+		for (; question && number < wanted; number++)
+			question = question->next;
+		if (question && strncmp(text, " /", 2) == 0)
+			add_layer(question, text + 1);
+		else if (question && strncmp(text, " !", 2) == 0 &&
+			 strcmp(question->use.format, "raw") != 0)
+			host->places.failure = text + 2;
+	}
+	host->questions = NULL;
+}
+
+/* The call that resolves the host's open questions and the new paths. Its host is NULL without any.
+ */
+static struct host_call make_call(struct storage_host *host, const struct words *paths)
+{
+	struct words lines = { 0 }, new_paths = { 0 };
+
+	for (const struct storage_question *each = host->questions; each; each = each->next)
+		words_add(&lines, format_question(each, lines.count));
+	for (int i = 0; i < paths->count; i++) {
+		struct disk_place *place = disk_place_of(&host->places, paths->word[i]);
+
+		if (!place->was_asked && *place->path == '/' && !strchr(place->path, '\n'))
+			words_add(&new_paths, place->path);
+		place->was_asked = true;
+	}
+	if (host->places.is_silent || (!lines.count && !new_paths.count))
+		return (struct host_call){ 0 };
+	return (struct host_call){ .host = host->places.host,
+		.commands = shell_command("relevo_locate_disks %p", &new_paths),
+		.input = arena_printf("%s\n", words_join(&lines, "\n")),
+		.data = host };
+}
+
+/* Asks the hosts of a list, from `first` to just before `end`. */
+static void locate(
+	struct storage_host *first, const struct storage_host *end, const struct words *paths)
+{
+	struct deadline deadline = deadline_in(QUERY_MS);
+	struct host_call *calls;
+	int count = 0;
+
+	for (const struct storage_host *host = first; host != end; host = host->next)
+		count++;
+	calls = arena_alloc((size_t)count * sizeof(*calls));
+	count = 0;
+	for (struct storage_host *host = first; host != end; host = host->next) {
+		calls[count] = make_call(host, paths);
+		count += calls[count].host != NULL;
+	}
+	if (count)
+		host_call_all(first->places.self, calls, count, &deadline);
+	for (int i = 0; i < count; i++) {
+		struct storage_host *host = calls[i].data;
+
+		disk_places_parse(&host->places, arena_own(calls[i].text));
+		read_layers(host, calls[i].text);
+		note_silence(host, &calls[i]);
+	}
+}
+
+void storage_users_locate(const struct storage_users *users, const struct words *paths)
+{
+	locate(users->hosts, NULL, paths);
+}
+
+const struct storage_use *storage_next_use(
+	struct storage_host *host, const char *path, const struct storage_use *last)
+{
+	const struct storage_user *user = last ? last->user : host->first;
+
+	locate(host, host->next, &(struct words){ .word = &path, .count = 1 });
+	for (; user; user = user->next, last = NULL)
+		for (const struct storage_use *use = last ? last->next : user->uses; use;
+			use = use->next)
+			if (disk_places_overlap(&host->places, use->path, path))
+				return use;
+	return NULL;
+}
+
+const struct storage_use *storage_find_remote_use(const struct storage_users *users,
+	const char *path, bool is_shared,
+	bool (*counts)(const struct storage_use *use, const void *data), const void *data)
+{
+	const struct words paths = { .word = &path, .count = 1 };
+
+	storage_users_locate(users, &paths);
+	is_shared |= disk_place_of(&users->hosts->places, path)->is_shared;
+	if (is_shared)
+		storage_users_ask_others(users);
+	storage_users_locate(users, &paths);
+	for (struct storage_host *host = users->hosts->next; host; host = host->next)
+		for (const struct storage_use *use = NULL;
+			(use = storage_next_use(host, path, use));)
+			if ((is_shared || disk_place_of(&host->places, path)->is_shared) &&
+				counts(use, data))
+				return use;
+	return NULL;
 }
 
 bool storage_overlaps(const char *one, const char *other)
 {
-	return volume_same(one, other) || is_within(one, other) || is_within(other, one) ||
-	       strcmp(resolve_directory(one), resolve_directory(other)) == 0;
+	struct storage_host *host = new_host(storage_this_host(), storage_this_host());
+
+	locate(host, NULL, &(struct words){ .word = (const char *[]){ one, other }, .count = 2 });
+	return disk_places_overlap(&host->places, one, other);
 }
 
-const struct storage_use *storage_next_use(
-	const struct storage_users *users, const char *path, const struct storage_use *last)
+const struct storage_user *storage_read_definition(const char *text)
 {
-	const struct storage_user *user = last ? last->user : users->first;
+	struct reader reader = { .host = new_host(storage_this_host(), storage_this_host()) };
 
-	for (; user; user = user->next, last = NULL)
-		for (const struct storage_use *use = last ? last->next : user->uses; use;
-			use = use->next)
-			if (storage_overlaps(use->path, path))
-				return use;
-	return NULL;
+	add_user(&reader, STORAGE_BY_LIBVIRT, "guest", "");
+	add_definition(&reader, vm_definition_read(text, strlen(text), ""));
+	locate(reader.host, NULL, &(struct words){ 0 });
+	return reader.user;
 }

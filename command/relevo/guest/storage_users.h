@@ -1,21 +1,29 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Who uses which file or device of this host, whether it runs or not: the cluster's resources,
- * libvirt's domains, xl files, and DRBD's resources. Ask before deleting or overwriting. All
- * results are in the arena.
+ * Who uses which file or device, whether the user runs or not: the cluster's resources, libvirt's
+ * domains, xl files, and DRBD's resources. Each host, this one included, reports its own users and
+ * resolves its own links, pools and backing files. All results are in the arena.
  */
 #ifndef RELEVO_STORAGE_USERS_H
 #define RELEVO_STORAGE_USERS_H
 
+#include <libxml/tree.h>
 #include <stdbool.h>
+#include <stddef.h>
 
 #include "base/deadline.h"
 #include "base/log.h"
-#include "libvirt/virt_xml.h"
+#include "cli/words.h"
+#include "libvirt/virt_files.h"
+#include "remote/disk_places.h"
+#include "remote/shell.h"
+
+/* The path of a use that names a DRBD resource begins with this. */
+#define STORAGE_DRBD_PREFIX "drbd:"
 
 enum storage_role {
-	STORAGE_DISK,     /* a writable, unencrypted disk of a VM */
-	STORAGE_LAYER,    /* a backing file or data file of such a disk, or another name of it */
+	STORAGE_DISK,  /* a writable, unencrypted disk of a VM */
+	STORAGE_LAYER, /* a backing file or data file of such a disk, or another name of the disk */
 	STORAGE_FIRMWARE, /* UEFI variables or TPM state */
 	STORAGE_STORE,    /* a firmware store */
 	STORAGE_WATCHED,  /* named by a resource that only monitors or fences */
@@ -24,12 +32,13 @@ enum storage_role {
 
 struct storage_use {
 	struct storage_use *next;
-	const struct storage_user *user;
+	struct storage_user *user;
 	enum storage_role role;
 	const char *path;
 	const char *target, *format; /* of a disk: "vda", "raw"; otherwise "" */
 	const char *serial, *wwn;    /* of a disk that has them; otherwise "" */
 	bool block, shareable;
+	bool is_indirect; /* the user does not name this path, but a pool or an image leads to it */
 };
 
 enum storage_source {
@@ -40,40 +49,73 @@ enum storage_source {
 };
 
 struct storage_user {
-	struct storage_user *next;
+	struct storage_user *next; /* on the same host */
+	struct storage_host *host;
 	enum storage_source source;
 	const char *title;       /* for messages: "resource 'db'" */
+	const char *id;          /* the name in that title */
 	const char *resource;    /* its id in the running cluster, or "" */
 	const char *name, *uuid; /* of a VM; "" if it is none, or if that is unknown */
+	const char *text;        /* the VM's definition, or "" */
 	const char *firmware_store;
-	bool has_definition;       /* false for a VM whose disks this host does not know */
+	bool has_definition;       /* false for a VM whose disks the host does not know */
 	bool has_fixed_generation; /* its <genid> has a value, which libvirt does not renew */
 	struct domain_firmware firmware;
 	struct storage_use *uses;
 };
 
-struct storage_users {
+struct storage_host {
+	struct storage_host *next;
 	struct storage_user *first;
-	int cluster_error; /* of cluster_read(); the saved configuration was read instead */
-	bool is_saved_cib; /* Pacemaker does not answer, and the resources are those of its file */
-	char cluster_why[REASON_MAX];
-	const char *failure; /* why the list may be incomplete, or NULL */
+	struct disk_places
+		places; /* also has the host's name, and why its list may be incomplete */
+	struct storage_question *questions; /* the uses that the host has not resolved yet */
 };
 
-/* The deadline is for the cluster's answer. */
+struct storage_users {
+	struct storage_host *hosts; /* after storage_users_read(), this host comes first */
+	const char *self;
+	const xmlNode *cib; /* or NULL */
+	int cluster_error;  /* of cluster_read(); the saved configuration was read instead */
+	bool is_saved_cib;  /* Pacemaker does not answer, and the resources are those of its file */
+	char cluster_why[REASON_MAX];
+};
+
+/* Reads the CIB and the users on this host. The deadline is for the cluster's answer. */
 void storage_users_read(struct storage_users *ret, const struct deadline *deadline);
 
-/* What a VM with this libvirt XML would use. */
-const struct storage_user *storage_read_definition(const char *text);
+/* Adds the users on the cluster's other VM hosts, unless that is done. */
+void storage_users_ask_others(const struct storage_users *users);
 
-/* The next use after `last` (NULL: the first) that overlaps with `path`, or NULL. */
+/* The query to which storage_users_add() expects a host's reply. It leaves out the VM `except`. */
+struct commands storage_users_query(const xmlNode *cib, const xmlNode *except);
+struct storage_host *storage_users_add(
+	const struct storage_users *users, const char *host, const char *reply);
+
+/* Has all hosts resolve these paths at once, which saves a query for each in the functions below.
+ */
+void storage_users_locate(const struct storage_users *users, const struct words *paths);
+
+/* The next use on the host after `last` (NULL: the first) that overlaps with `path`, or NULL. */
 const struct storage_use *storage_next_use(
-	const struct storage_users *users, const char *path, const struct storage_use *last);
+	struct storage_host *host, const char *path, const struct storage_use *last);
 
 /*
- * True if writing to one path changes the other: they lead to the same file or device, also one
- * that does not exist yet, or one is a partition or loop device of the other.
+ * The first use on another host than the first that `counts` accepts, or NULL. Other hosts reach
+ * the same data only through a shared file system, unless the caller knows that the path
+ * `is_shared`.
  */
+const struct storage_use *storage_find_remote_use(const struct storage_users *users,
+	const char *path, bool is_shared,
+	bool (*counts)(const struct storage_use *use, const void *data), const void *data);
+
+/* The uname of this host, under which it is asked. That needs no cluster. */
+const char *storage_this_host(void);
+
+/* True if writing to one of the paths changes the other on this host. */
 bool storage_overlaps(const char *one, const char *other);
+
+/* What a VM with this libvirt XML would use on this host. */
+const struct storage_user *storage_read_definition(const char *text);
 
 #endif

@@ -10,11 +10,14 @@
 #include "base/cleanup.h"
 #include "base/xml.h"
 #include "cli/arena.h"
+#include "cli/xml_edit.h"
 #include "guest/xl_config.h"
 #include "guest/xl_definition.h"
-#include "guest/xml_edit.h"
 #include "libvirt/virt_files.h"
 #include "libvirt/virt_xml.h"
+
+/* The converter of xl files needs a name. */
+#define UNNAMED "a VM of an xl file"
 
 static const char *read_path(const xmlNode *source)
 {
@@ -34,7 +37,8 @@ static void read_disk(const xmlNode *disk, struct vm_reference *ret)
 		xml_child(ret->element, ret->element == disk ? "driver" : "format"), "type");
 	ret->serial = xml_text(xml_child(disk, "serial"));
 	ret->wwn = xml_text(xml_child(disk, "wwn"));
-	ret->is_block = *xml_get(ret->source, "dev") && !*xml_get(ret->source, "file");
+	ret->is_file = *xml_get(ret->source, "file");
+	ret->is_block = !ret->is_file && *xml_get(ret->source, "dev");
 	ret->is_removable = xml_is(disk, "device", "cdrom") || xml_is(disk, "device", "floppy");
 	ret->is_read_only = ret->is_removable || xml_child(disk, "readonly");
 	ret->is_shareable = xml_child(disk, "shareable");
@@ -141,21 +145,30 @@ struct vm_reference *vm_references(const xmlNode *domain)
 		end = append_file(end, role, item, *path ? path : xml_text(item));
 		end = append_file(end, VM_BOOT_FILE, item, xml_get(item, "template"));
 	}
-	xml_each (device, xml_child(domain, "devices"), NULL)
+	xml_each (device, xml_child(domain, "devices"), NULL) {
 		end = append_layers(end, device);
+		end = append_file(end, VM_LOG, device, xml_get(xml_child(device, "log"), "file"));
+	}
 	return first;
+}
+
+static struct vm_reference **find_end(struct vm_definition *definition)
+{
+	struct vm_reference **end = &definition->references;
+
+	while (*end)
+		end = &(*end)->next;
+	return end;
 }
 
 /* libvirt chooses the paths of the firmware state that a definition does not name. */
 static void add_firmware(struct vm_definition *definition)
 {
 	struct domain_firmware *firmware = &definition->firmware;
-	struct vm_reference **end = &definition->references;
+	struct vm_reference **end = find_end(definition);
 	char path[PATH_MAX];
 	const char *name;
 
-	while (*end)
-		end = &(*end)->next;
 	if (firmware->has_variables && !*firmware->variables && !firmware->variables_are_no_file) {
 		snprintf(firmware->variables, sizeof(firmware->variables),
 			DOMAIN_NVRAM_FOLDER "/%s_VARS.fd", definition->name);
@@ -192,23 +205,37 @@ static struct vm_definition *read_xml(const char *text, size_t size)
 	return definition;
 }
 
+static struct vm_definition *read_xl(const char *text, size_t size, const char *default_name)
+{
+	const char *name = *default_name ? default_name : UNNAMED;
+	struct vm_definition *definition = NULL, *guess = NULL;
+	struct xl_definition xl;
+
+	if (!xl_definition_read(text, size, name, &xl))
+		definition = read_xml(xl.xml, strlen(xl.xml));
+	if (!definition || xl.has_unknown_disk) {
+		xl.xml = xl_definition_guess(text, size, name);
+		guess = read_xml(xl.xml, strlen(xl.xml));
+	}
+	if (definition && guess)
+		*find_end(definition) = guess->references;
+	definition = definition ? definition : guess;
+	if (!definition)
+		return NULL;
+	if (strcmp(definition->name, UNNAMED) == 0)
+		definition->name = "";
+	definition->is_xl = true;
+	definition->is_guessed = guess;
+	return definition;
+}
+
 const struct vm_definition *vm_definition_read(
 	const char *text, size_t size, const char *default_name)
 {
-	struct vm_definition *definition;
-	struct xl_definition xl;
-	bool is_readable, is_guessed;
+	struct vm_definition *definition =
+		xl_config_is(text, size) ? read_xl(text, size, default_name) : read_xml(text, size);
 
-	if (!xl_config_is(text, size))
-		return read_xml(text, size);
-	is_readable = !xl_definition_read(text, size, default_name, &xl);
-	is_guessed = !is_readable || xl.has_unknown_disk;
-	if (is_guessed)
-		xl.xml = xl_definition_guess(text, size, is_readable ? xl.name : default_name);
-	definition = read_xml(xl.xml, strlen(xl.xml));
-	if (definition) {
-		definition->is_xl = true;
-		definition->is_guessed = is_guessed;
-	}
+	if (definition)
+		definition->text = arena_printf("%.*s", (int)size, text);
 	return definition;
 }

@@ -21,6 +21,7 @@ enum vm_role {
 	VM_FIRMWARE,  /* the UEFI variables, or a file of the TPM's state */
 	VM_DIRECTORY, /* a directory that the host exports to the VM */
 	VM_INTERFACE, /* a network card */
+	VM_LOG,       /* the log file of a character device */
 	VM_DEVICE,    /* any other device, such as a serial port; most have no path */
 };
 
@@ -36,6 +37,7 @@ struct vm_reference {
 	const char *target; /* "vda" */
 	const char *format; /* "raw", "qcow2"; "" if the definition does not say */
 	const char *serial, *wwn;
+	bool is_file;      /* the path is declared as a file */
 	bool is_block;     /* the path is declared as a block device */
 	bool is_removable; /* a CD or a floppy */
 	bool is_read_only; /* also true for removable media */
@@ -52,8 +54,9 @@ struct vm_reference {
 struct vm_definition {
 	xmlNode *domain;         /* the <domain>, in a document that the arena owns */
 	const char *name, *uuid; /* the UUID is "" if the definition has none */
+	const char *text;        /* as it was read */
 	bool is_xl;
-	bool is_guessed; /* an xl file was not fully understood, so each path in it counts as a disk
+	bool is_guessed; /* an xl file was not fully understood, so each path in it is a reference
 			  */
 	struct domain_firmware firmware;
 	struct vm_reference *references;

@@ -10,12 +10,12 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
+#include "cli/xml_edit.h"
 #include "cluster/constraints.h"
 #include "guest/guest_firmware.h"
 #include "guest/hypervisor.h"
 #include "guest/vm_definition.h"
 #include "guest/vm_portable.h"
-#include "guest/xml_edit.h"
 #include "remote/volume.h"
 
 #define XEN_SCRIPTS "/etc/xen/scripts"

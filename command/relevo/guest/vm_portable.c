@@ -6,8 +6,8 @@
 
 #include "base/value.h"
 #include "base/xml.h"
+#include "cli/xml_edit.h"
 #include "guest/vm_definition.h"
-#include "guest/xml_edit.h"
 
 static bool is_one_of(const char *word, const char *list)
 {

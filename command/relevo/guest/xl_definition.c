@@ -14,8 +14,8 @@
 #include "base/value.h"
 #include "base/xml.h"
 #include "cli/arena.h"
+#include "cli/xml_edit.h"
 #include "guest/xl_config.h"
-#include "guest/xml_edit.h"
 
 #define EMPTY_DOMAIN   "<domain type='xen'/>"
 #define DEFAULT_MEMORY 32 /* MiB */

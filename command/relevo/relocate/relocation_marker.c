@@ -14,8 +14,8 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
+#include "cli/xml_edit.h"
 #include "cluster/cluster_tools.h"
-#include "guest/xml_edit.h"
 
 #define FORMAT "1"
 #define ID_MAX 64

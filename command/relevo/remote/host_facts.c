@@ -13,6 +13,7 @@
 #include "base/xml.h"
 #include "cli/arena.h"
 #include "cli/message.h"
+#include "cli/words.h"
 #include "guest/hypervisor_uri.h"
 #include "net/prefix.h"
 #include "remote/reply.h"
@@ -28,14 +29,14 @@ static const char *next_field(char **line)
 	return field ? field + strspn(field, " ") : "";
 }
 
+/* The table doubles whenever its number of rows is a power of two. */
 static void *append_row(void *rows, int *count, size_t size)
 {
-	rows = reallocarray(rows, (size_t)*count + 1, size);
-	if (!rows)
-		abort();
-	memset((char *)rows + (size_t)*count * size, 0, size);
-	++*count;
-	return rows;
+	size_t used = (size_t)(*count)++;
+
+	if (!used)
+		return arena_alloc(size);
+	return used & (used - 1) ? rows : memcpy(arena_alloc(2 * used * size), rows, used * size);
 }
 
 static void read_volume(struct host_facts *facts, char *line)
@@ -50,9 +51,7 @@ static void read_volume(struct host_facts *facts, char *line)
 	snprintf(volume->path, sizeof(volume->path), "%s", path);
 	snprintf(volume->group, sizeof(volume->group), "%s", next_field(&line));
 	volume->size = atoll(next_field(&line));
-	volume->tags = strdup(next_field(&line));
-	if (!volume->tags)
-		abort();
+	volume->tags = next_field(&line);
 	snprintf(volume->origin, sizeof(volume->origin), "%s", next_field(&line));
 	volume->is_thin = *next_field(&line);
 	if (volume->is_thin) /* a thin snapshot outlives its origin */
@@ -101,14 +100,10 @@ static void read_hardware(struct host_facts *facts, char *line)
 static void parse_lines(struct host_facts *facts, const char *text, const char *part,
 	void (*parse_line)(struct host_facts *facts, char *line))
 {
-	size_t size;
-	const char *begin = reply_part(text, part, &size);
-	auto_free char *copy = strndup(begin, size);
-	char *rest = copy, *line;
+	struct words lines = reply_lines(text, part);
 
-	while ((line = strsep(&rest, "\n")))
-		if (*line)
-			parse_line(facts, line);
+	for (int i = 0; i < lines.count; i++)
+		parse_line(facts, (char *)lines.word[i]);
 }
 
 static void read_memory(struct host_facts *facts, char *line)
@@ -217,9 +212,31 @@ void host_name_floating(xmlNode *config, const char *host, const char *addresses
 					(const xmlChar *)host);
 }
 
+xmlDoc *host_read_drbd(const char *text, const char *host)
+{
+	xmlDoc *all = NULL;
+
+	for (struct reply_cursor part = { .rest = text }; reply_next(&part);) {
+		xmlDoc *config =
+			strcmp(part.name, "drbd") == 0
+				? arena_own_xml(host_parse_drbd(part.text, strlen(part.text)))
+				: NULL;
+
+		if (!config)
+			continue;
+		host_name_floating(
+			xmlDocGetRootElement(config), host, reply_text(text, "addresses"));
+		if (all)
+			xmlAddChild(xmlDocGetRootElement(all),
+				xmlDocCopyNode(xmlDocGetRootElement(config), all, 1));
+		else
+			all = config;
+	}
+	return all;
+}
+
 void host_facts_parse(struct host_facts *ret, const char *host, const char *text)
 {
-	const char *part;
 	size_t size;
 
 	*ret = (struct host_facts){ .host = host };
@@ -231,17 +248,12 @@ void host_facts_parse(struct host_facts *ret, const char *host, const char *text
 	read_hypervisor(ret, text);
 	reply_part(text, "uring", &size);
 	ret->has_io_uring = size > 0;
-	part = reply_part(text, "states", &size);
-	ret->states = strndup(part, size);
-	part = reply_part(text, "ports", &size);
-	ret->ports = strndup(part, size);
+	ret->states = reply_text(text, "states");
+	ret->ports = reply_text(text, "ports");
 	sscanf(reply_part(text, "name", &size), "%255[^\n\1]", ret->name);
 	if (sscanf(ret->states, "version: %31s", ret->module) != 1)
 		sscanf(reply_part(text, "module", &size), "%31[^\n\1]", ret->module);
-	part = reply_part(text, "drbd", &size);
-	ret->drbd = host_parse_drbd(part, size);
-	host_name_floating(
-		xmlDocGetRootElement(ret->drbd), host, reply_part(text, "addresses", &size));
+	ret->drbd = host_read_drbd(text, host);
 }
 
 enum exit_code host_facts_read(
@@ -273,20 +285,6 @@ enum exit_code host_ask_all(struct host_call calls[], const char *self, const ch
 			code = cli_error(0, NULL, "nothing was done: cannot query '%s': %s",
 				hosts[i], calls[i].why);
 	return code;
-}
-
-void host_facts_free(struct host_facts facts[], int count)
-{
-	for (int i = 0; i < count; i++) {
-		if (facts[i].drbd)
-			xmlFreeDoc(facts[i].drbd);
-		free(facts[i].states);
-		free(facts[i].ports);
-		for (int j = 0; j < facts[i].volumes; j++)
-			free(facts[i].volume[j].tags);
-		free(facts[i].volume);
-		free(facts[i].group);
-	}
 }
 
 const struct host_volume *host_find_volume(const struct host_facts *facts, const char *path)

@@ -15,7 +15,7 @@
 struct host_volume {
 	char path[256]; /* "/dev/vg/g5" */
 	char group[128], uuid[64];
-	char *tags;       /* separated by commas */
+	const char *tags; /* separated by commas */
 	char origin[128]; /* if it is a snapshot that is removed with its origin, else "" */
 	long long size;   /* bytes */
 	bool is_thin;
@@ -31,12 +31,12 @@ struct host_group {
 };
 
 struct host_facts {
-	const char *host; /* its name in the cluster */
-	xmlDoc *drbd;     /* <config> of drbdadm dump-xml, or NULL */
-	char *states;     /* /proc/drbd, the output of drbdsetup events2 --now, or "" */
-	char *ports;      /* /proc/net/tcp and tcp6 */
-	char name[256];   /* the host's uname, which DRBD's configuration uses */
-	char module[32];  /* the version of DRBD's kernel module, "8.4.11", or "" */
+	const char *host;   /* its name in the cluster */
+	xmlDoc *drbd;       /* <config> of drbdadm dump-xml, or NULL */
+	const char *states; /* /proc/drbd, the output of drbdsetup events2 --now, or "" */
+	const char *ports;  /* /proc/net/tcp and tcp6 */
+	char name[256];     /* the host's uname, which DRBD's configuration uses */
+	char module[32];    /* the version of DRBD's kernel module, "8.4.11", or "" */
 	/* Bytes: MemTotal and MemAvailable. With Xen the machine's, less what dom0 never gives up.
 	 */
 	long long memory, free_memory;
@@ -60,10 +60,13 @@ enum exit_code host_ask_all(struct host_call calls[], const char *self, const ch
 enum exit_code host_facts_read(
 	struct host_facts ret[], const char *self, const char *const hosts[], int count);
 void host_facts_parse(struct host_facts *ret, const char *host, const char *text);
-void host_facts_free(struct host_facts facts[], int count);
 
 /* libvirt's URI for the host's hypervisor, as relevo_libvirt_uri prints it there. */
 const char *host_libvirt_uri(const struct host_facts *facts);
+
+/* Reads each DRBD configuration in a host's reply. Further files become nested <config> elements.
+ */
+xmlDoc *host_read_drbd(const char *text, const char *host);
 
 /* Parses the output of `drbdadm dump-xml`. Returns NULL if it is not XML. */
 xmlDoc *host_parse_drbd(const char *text, size_t size);

@@ -20,6 +20,7 @@ const char script_preamble[] =
 static const char library[] =
 #include "command/relevo/remote/scripts/balancer.sh.h"
 #include "command/relevo/remote/scripts/corosync.sh.h"
+#include "command/relevo/remote/scripts/disk_users.sh.h"
 #include "command/relevo/remote/scripts/drbd.sh.h"
 #include "command/relevo/remote/scripts/facts.sh.h"
 #include "command/relevo/remote/scripts/history.sh.h"

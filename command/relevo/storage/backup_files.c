@@ -21,6 +21,7 @@
 #include "base/xml.h"
 #include "cli/arena.h"
 #include "guest/image.h"
+#include "guest/vm_definition.h"
 #include "libvirt/virt_xml.h"
 #include "storage/backup_manifest.h"
 
@@ -79,8 +80,7 @@ static void read_disks(const char *text, size_t size, struct backup_files *files
 			arena_printf("%s.qcow2", xml_get(xml_child(disk, "target"), "dev"));
 
 		files->drives++;
-		if (xml_is(disk, "device", "cdrom") || xml_is(disk, "device", "floppy") ||
-			xml_child(disk, "readonly") || !xml_child(disk, "source") ||
+		if (vm_reference_of(disk).is_read_only || !vm_reference_of(disk).source ||
 			strchr(image, '/'))
 			continue;
 		words_add(&files->images, image);

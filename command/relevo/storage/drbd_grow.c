@@ -10,7 +10,7 @@
 #include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/message.h"
-#include "guest/drbd_config.h"
+#include "guest/drbd/drbd_config.h"
 #include "guest/guest_groups.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_steps.h"

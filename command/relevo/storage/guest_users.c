@@ -1,62 +1,77 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* guest_users: finds other VMs and resources that use a VM's disks. */
+/* guest_users: tells the uses of a VM's disks that are its own from those of others. */
 #include "storage/guest_users.h"
 
 #include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
-#include "base/deadline.h"
-#include "base/value.h"
-#include "base/xml.h"
 #include "cib/cib.h"
 #include "cib/node_verdict.h"
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
-#include "guest/drbd_config.h"
 #include "guest/guest.h"
 #include "guest/guest_identity.h"
 #include "guest/guest_kept.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
-#include "guest/xl_config.h"
-#include "guest/xml_edit.h"
+#include "guest/hypervisor.h"
+#include "guest/storage_users.h"
 #include "remote/host_facts.h"
-#include "remote/reply.h"
-#include "remote/shell.h"
-#include "remote/ssh.h"
 #include "remote/volume.h"
-#include "storage/shared_group.h"
 
-/* Parses the next definition of another VM in a host's reply, from `*at` on. NULL after the last.
- */
-static xmlDoc *next_other_definition(const struct guest *guest, const char **at)
+/* The paths of a VM's disks on one host. */
+struct disk_paths {
+	struct words all;
+	struct words lost; /* those whose data is deleted or overwritten */
+};
+
+/* The hosts are in the order of the VM's. The result is kept until the VM is read again. */
+static const struct storage_users *read_users(const struct guest *guest)
 {
-	for (;;) {
-		size_t size;
-		const char *text = reply_part(*at, "other", &size);
-		bool is_of_resource = *text;
-		xmlDoc *document;
+	struct storage_users *users = guest->users;
 
-		if (!*text) /* these parts follow the others */
-			text = reply_part(*at, "domain", &size);
-		if (!*text)
-			return NULL;
-		*at = text + size;
-		if (xl_config_is(text, size)) {
-			text = guest_other_xl_definition(guest, text, size, is_of_resource);
-			document = text ? xml_read(text, strlen(text)) : NULL;
-			if (document)
-				return document;
-			continue;
+	if (users->hosts)
+		return users;
+	users->self = guest->self;
+	users->cib = xmlDocGetRootElement(guest->cib);
+	for (int i = 0; i < guest->queried; i++) {
+		struct storage_host *host =
+			storage_users_add(users, guest->hosts[i], guest->reply[i]);
+
+		if (i >= guest->count && guest->silence[i]) {
+			host->places.is_silent = true;
+			host->places.failure = guest->silence[i];
 		}
-		document = xml_read(text, size);
-		if (document && !guest_is_own_definition(guest, text, size))
-			return document;
-		xmlFreeDoc(document);
+		users->hosts = users->hosts ? users->hosts : host;
 	}
+	return users;
+}
+
+/* False for the VM itself, and for a resource that never runs on the host with its local disks. */
+static bool is_other_user(const struct guest *guest, const struct storage_user *user)
+{
+	const xmlNode *primitive;
+
+	if (user->source == STORAGE_BY_DRBD)
+		return !guest_has_mirror(guest, user->id);
+	if (user->source == STORAGE_BY_XL)
+		return !guest_is_own_xl_file(guest, user->text, user->name, user->uuid);
+	if (user->source == STORAGE_BY_LIBVIRT)
+		return !guest_is_own_definition(guest, user->text, strlen(user->text));
+	primitive = cib_find_primitive(xmlDocGetRootElement(guest->cib), user->id);
+	return primitive != guest->primitive &&
+	       (!guest_has_private_disks(guest) ||
+		       node_verdict_lasting(primitive, guest->hosts[0]) != NODE_BANNED);
+}
+
+static void add_path(struct disk_paths *paths, const char *path, bool is_lost)
+{
+	if (*path && !words_contain(&paths->all, path))
+		words_add(&paths->all, path);
+	if (*path && is_lost)
+		words_add(&paths->lost, path);
 }
 
 static bool is_mirror_in_scope(const struct guest_disk *only, const char *mirror)
@@ -64,332 +79,160 @@ static bool is_mirror_in_scope(const struct guest_disk *only, const char *mirror
 	return !only || (only->place == GUEST_ON_MIRROR && strcmp(only->mirror, mirror) == 0);
 }
 
-/* True if the path is the disk `only` or one of its replicas; always without such a disk. */
-static bool is_in_scope(const struct guest *guest, const struct guest_disk *only, const char *path)
+/* Adds the replicas and volumes that one of the VM's own hosts has. */
+static void add_host_paths(struct disk_paths *paths, const struct guest *guest, int host,
+	const struct guest_disk *only, enum disk_fate fate)
 {
-	const xmlNode *volume;
+	const struct host_facts *facts = &guest->facts[host];
 
-	if (!only || volume_same(only->path, path))
-		return true;
-	for (int i = 0; i < guest->replicas; i++)
-		if (volume_same(guest->replica[i].backing, path) &&
-			is_mirror_in_scope(only, guest->replica[i].mirror))
-			return true;
-	volume = guest_find_drbd_volume(guest, path);
-	return volume && is_mirror_in_scope(only, drbd_volume_resource(volume));
-}
+	for (int i = 0; i < guest->replicas; i++) {
+		const struct drbd_replica *replica = &guest->replica[i];
 
-static bool is_own_drbd_device(const struct guest *guest, const char *path)
-{
-	const xmlNode *volume = guest_find_drbd_volume(guest, path);
-
-	return volume && guest_has_mirror(guest, drbd_volume_resource(volume));
-}
-
-/* True if the path names one of the VM's disks, or a DRBD device or backing disk below one. */
-static bool is_guest_disk(
-	const struct guest *guest, const struct guest_disk *only, const char *path)
-{
-	if (!is_in_scope(guest, only, path))
-		return false;
-	if (is_own_drbd_device(guest, path))
-		return true;
-	for (int i = 0; i < guest->disks; i++)
-		if (volume_same(guest->disk[i].path, path) &&
-			(!guest->disk[i].read_only || guest->disk[i].own))
-			return true;
-	for (int i = 0; i < guest->replicas; i++)
-		if (volume_same(guest->replica[i].backing, path))
-			return true;
-	return false;
-}
-
-/* Finds another VM on a host that uses one of this VM's disks, and returns its name in `ret`. */
-static bool find_other_guest(
-	const struct guest *guest, const struct guest_disk *only, const char *reply, char ret[256])
-{
-	bool found = false;
-	xmlDoc *other;
-
-	while (!found && (other = next_other_definition(guest, &reply))) {
-		const xmlNode *root = xmlDocGetRootElement(other);
-		const xmlNode *disk = xml_child(xml_child(root, "devices"), "disk");
-
-		xml_copy_text(ret, 256, xml_child(root, "name"));
-		for (; disk && !found; disk = xml_next(disk, "disk")) {
-			const xmlNode *source = xml_child(disk, "source");
-
-			found = is_guest_disk(guest, only, xml_get(source, "dev")) ||
-				is_guest_disk(guest, only, xml_get(source, "file"));
-		}
-		xmlFreeDoc(other);
+		if (replica->host != facts || !is_mirror_in_scope(only, replica->mirror))
+			continue;
+		add_path(paths, arena_printf("/dev/drbd%d", replica->minor), true);
+		add_path(paths, replica->backing, fate == DISKS_OVERWRITTEN);
 	}
-	return found;
+	for (int i = 0; i < facts->volumes; i++) {
+		const struct host_volume *volume = &facts->volume[i];
+		bool is_in_scope = !only;
+
+		for (int j = 0; j < paths->all.count; j++)
+			is_in_scope |= volume_same(paths->all.word[j], volume->path);
+		if (is_in_scope && guest_has_volume(guest, host, volume))
+			add_path(paths, volume->path,
+				!guest_keeps_volume(guest, fate == DISKS_KEPT, host, volume));
+	}
 }
 
-/* True if a parameter of the resource names one of the VM's disks or DRBD resources. */
-static bool refers_to_guest_disk(
-	const struct guest *guest, const struct guest_disk *only, const xmlNode *primitive)
+static struct disk_paths list_paths(
+	const struct guest *guest, int host, const struct guest_disk *only, enum disk_fate fate)
 {
-	const char *list = cib_parameter(primitive, "mirrors");
-	const char *group = shared_group_of_resource(primitive);
-	const xmlNode *set = xml_child(primitive, "instance_attributes");
+	struct disk_paths paths = { 0 };
 
-	if (*group &&
-		is_guest_disk(guest, only,
-			arena_printf("/dev/%s/%s", group, cib_parameter(primitive, "lvname"))))
-		return true;
+	for (const struct guest_disk *disk = guest->disk; disk < guest->disk + guest->disks; disk++)
+		if ((!only || disk == only) && (!disk->read_only || disk->own))
+			add_path(&paths, disk->path,
+				fate == DISKS_OVERWRITTEN ||
+					(fate == DISKS_DELETED &&
+						(guest_owns_image(guest, host, disk) ||
+							(host >= guest->count &&
+								disk->place == GUEST_ON_VOLUME))));
 	for (int i = 0; i < guest->mirrors; i++)
-		if (is_mirror_in_scope(only, guest->mirror[i]) &&
-			value_has_word(list, guest->mirror[i], strlen(guest->mirror[i])))
-			return true;
-	for (; set; set = xml_next(set, "instance_attributes"))
-		for (const xmlNode *pair = xml_child(set, "nvpair"); pair;
-			pair = xml_next(pair, "nvpair"))
-			if (is_guest_disk(guest, only, xml_get(pair, "value")))
-				return true;
-	return false;
+		if (is_mirror_in_scope(only, guest->mirror[i]))
+			add_path(&paths, arena_printf(STORAGE_DRBD_PREFIX "%s", guest->mirror[i]),
+				true);
+	if (host < guest->count)
+		add_host_paths(&paths, guest, host, only, fate);
+	return paths;
 }
 
-/* False for the VM itself, and for a resource that never runs on the host with its local disks. */
-static bool may_reach_disks(const struct guest *guest, const xmlNode *primitive)
+/* A disk that stays may still be the backing file of an image, or the disk of a DRBD resource. */
+static bool is_harmed(
+	const struct storage_use *use, const char *path, const struct disk_paths *paths)
 {
-	return primitive != guest->primitive &&
-	       (!guest_has_private_disks(guest) ||
-		       node_verdict_lasting(primitive, guest->hosts[0]) != NODE_BANNED);
+	bool is_drbd = use->user->source == STORAGE_BY_DRBD;
+
+	return words_contain(&paths->lost, path) ||
+	       (!is_drbd && !use->is_indirect && volume_same(use->path, path));
+}
+
+static const struct storage_use *find_use(const struct guest *guest, const struct guest_disk *only,
+	enum disk_fate fate, const char **ret_path)
+{
+	const struct storage_users *users = read_users(guest);
+	struct disk_paths *paths = arena_alloc((size_t)guest->queried * sizeof(*paths));
+	struct storage_host *host = users->hosts;
+	struct words all = { 0 };
+
+	for (int i = 0; i < guest->queried; i++) {
+		paths[i] = list_paths(guest, i, only, fate);
+		for (int j = 0; j < paths[i].all.count; j++)
+			words_add(&all, paths[i].all.word[j]);
+	}
+	if (all.count)
+		storage_users_locate(users, &all);
+	for (; host; host = host->next, paths++)
+		for (int j = 0; j < paths->all.count; j++) {
+			const struct storage_use *use = NULL;
+
+			*ret_path = paths->all.word[j];
+			while ((use = storage_next_use(host, *ret_path, use)))
+				if (is_harmed(use, *ret_path, paths) &&
+					is_other_user(guest, use->user))
+					return use;
+		}
+	return NULL;
+}
+
+static const char *name_user(const struct storage_user *user)
+{
+	return user->source == STORAGE_BY_XL && *user->name ? user->name : user->id;
 }
 
 const char *guest_find_disk_user(const struct guest *guest, const struct guest_disk *only)
 {
-	const xmlNode *cib = xmlDocGetRootElement(guest->cib), *node = NULL;
-	static char name[256];
+	const char *path;
+	const struct storage_use *use = find_use(guest, only, DISKS_OVERWRITTEN, &path);
 
-	while ((node = cib_next_primitive(cib, node)))
-		if (refers_to_guest_disk(guest, only, node) && may_reach_disks(guest, node))
-			return xml_get(node, "id");
-	for (int i = 0; i < guest->queried; i++)
-		if (find_other_guest(guest, only, guest->reply[i], name))
-			return name;
-	return NULL;
+	return use ? name_user(use->user) : NULL;
 }
 
-/* What one host is asked. */
-struct query {
-	const struct guest *guest;
-	const struct guest_disk *only;  /* the disk that is removed, or NULL for all */
-	const struct host_facts *facts; /* NULL if the VM does not run there */
-	struct words doomed;            /* the paths that the removal takes away there */
-	struct words users;             /* the names that the numbers in `lines` stand for */
-	struct words lines;             /* the input of relevo_list_layers */
-};
-
-static struct words list_doomed(const struct guest *guest, int host, bool keep_disks)
+static enum exit_code refuse_use(const struct guest *guest, const struct storage_use *use,
+	const char *path, enum disk_fate fate)
 {
-	struct words paths = { 0 };
+	const char *user = name_user(use->user);
 
-	for (int i = 0; i < guest->disks && !keep_disks; i++)
-		if (guest_owns_image(guest, host, &guest->disk[i]))
-			words_add(&paths, guest->disk[i].path);
-	if (host >= guest->count)
-		return paths;
-	for (int i = 0; i < guest->facts[host].volumes; i++) {
-		const struct host_volume *volume = &guest->facts[host].volume[i];
-
-		if (guest_has_volume(guest, host, volume) &&
-			!guest_keeps_volume(guest, keep_disks, host, volume))
-			words_add(&paths, volume->path);
-	}
-	for (int i = 0; i < guest->replicas; i++)
-		if (guest->replica[i].host == &guest->facts[host])
-			words_add(&paths, arena_printf("/dev/drbd%d", guest->replica[i].minor));
-	return paths;
-}
-
-static bool is_doomed(const struct query *query, const char *path)
-{
-	if (!is_in_scope(query->guest, query->only, path))
-		return false;
-	for (int i = 0; i < query->doomed.count; i++)
-		if (volume_same(query->doomed.word[i], path))
-			return true;
-	return query->facts && is_own_drbd_device(query->guest, path);
-}
-
-static void ask(struct query *query, const char *user, const char *format, const char *pool,
-	const char *path)
-{
-	words_add(&query->lines,
-		arena_printf("%d\t%s\t%s\t%s", query->users.count, format, pool, path));
-	words_add(&query->users, arena_printf("%s", user));
-}
-
-/* A raw volume or DRBD device that is known to be another one needs no question. */
-static void ask_about_path(
-	struct query *query, const char *user, const char *format, const char *path)
-{
-	if (*path != '/')
-		return;
-	if (strcmp(format, "raw") == 0 && query->facts && !is_doomed(query, path) &&
-		(host_find_volume(query->facts, path) ||
-			strncmp(path, "/dev/drbd", strlen("/dev/drbd")) == 0))
-		return;
-	ask(query, user, format, "/", path);
-}
-
-/* Asks about each <source> below the element, which includes those of <backingStore>. */
-static void ask_about_sources(struct query *query, const char *user, const xmlNode *element)
-{
-	const char *format = xml_get(xml_child(element, "driver"), "type");
-
-	xml_each (child, element, NULL) {
-		const char *file = xml_get(child, "file");
-
-		ask_about_sources(query, user, child);
-		if (!xml_named(child, "source"))
-			continue;
-		if (*file) /* an image that is declared raw by mistake still has its backing file */
-			format = "unknown";
-		else if (!*format)
-			format = "raw";
-		if (*xml_get(child, "volume"))
-			ask(query, user, format, xml_get(child, "pool"), xml_get(child, "volume"));
-		else
-			ask_about_path(query, user, format, *file ? file : xml_get(child, "dev"));
-	}
-}
-
-static void ask_about_resources(struct query *query)
-{
-	const struct guest *guest = query->guest;
-
-	cib_each_primitive (primitive, xmlDocGetRootElement(guest->cib))
-		xml_each (set, primitive, "instance_attributes")
-			xml_each (pair, set, "nvpair")
-				if (*xml_get(pair, "value") == '/' &&
-					!xml_is(pair, "name", "config") &&
-					!xml_is(pair, "name", "xmfile") &&
-					may_reach_disks(guest, primitive))
-					ask_about_path(query, xml_get(primitive, "id"), "raw",
-						xml_get(pair, "value"));
-	drbd_config_each (resource, query->facts ? query->facts->drbd : NULL) {
-		const char *name = xml_get(resource, "name");
-
-		if (guest_has_mirror(guest, name))
-			continue;
-		xml_each (volume, drbd_config_own_host(resource, query->facts), "volume") {
-			ask_about_path(query, name, "raw", xml_text(xml_child(volume, "disk")));
-			ask_about_path(
-				query, name, "raw", xml_text(xml_child(volume, "meta-disk")));
-		}
-	}
-}
-
-static struct query make_query(
-	const struct guest *guest, const struct guest_disk *only, int host, bool keep_disks)
-{
-	struct query query = {
-		.guest = guest,
-		.only = only,
-		.facts = host < guest->count ? &guest->facts[host] : NULL,
-		.doomed = list_doomed(guest, host, keep_disks),
-	};
-	const char *reply = guest->reply[host];
-	xmlDoc *other;
-
-	if (!query.doomed.count)
-		return query;
-	while ((other = next_other_definition(guest, &reply))) {
-		const xmlNode *root = xmlDocGetRootElement(other);
-
-		ask_about_sources(&query, xml_text(xml_child(root, "name")), root);
-		xmlFreeDoc(other);
-	}
-	ask_about_resources(&query);
-	return query;
-}
-
-static const char *join_lines(const struct words *lines)
-{
-	size_t size = 1;
-	char *text, *end;
-
-	for (int i = 0; i < lines->count; i++)
-		size += strlen(lines->word[i]) + 1;
-	text = end = arena_alloc(size);
-	for (int i = 0; i < lines->count; i++)
-		end = stpcpy(stpcpy(end, lines->word[i]), "\n");
-	return text;
-}
-
-/* The first user in a reply of relevo_list_layers that would lose its storage, or NULL. */
-static const char *find_user(const struct query *query, const char *reply, const char **ret_path)
-{
-	char *rest = (char *)arena_printf("%s", reply), *line, *path;
-
-	while ((line = strsep(&rest, "\n"))) {
-		long number = strtol(line, &path, 10);
-
-		if (*path == ' ' && number >= 0 && number < query->users.count &&
-			is_doomed(query, path + 1)) {
-			*ret_path = path + 1;
-			return query->users.word[number];
-		}
-	}
-	return NULL;
-}
-
-static void report_unreachable(const struct guest *guest, const char *host)
-{
-	cli_report(guest->name, "'%s' does not report whether its guests use the same disks", host);
-}
-
-static enum exit_code check_reply(const struct query *query, const struct host_call *call)
-{
-	const char *name = query->guest->name, *path;
-	const char *user = find_user(query, call->text, &path);
-
-	if (user)
+	if (use->is_indirect || !volume_same(use->path, path))
 		return cli_error(0,
 			"remove that first, give it a disk of its own, or qemu-img rebase it",
-			"'%s' on '%s' uses or is based on '%s', a disk of '%s'", user, call->host,
-			path, name);
-	if (call->status != 0 && query->facts)
-		return cli_error(0, "try again when it answers",
-			"'%s' does not report whether its guests use a disk of '%s': %s",
-			call->host, name, call->why);
-	if (call->status != 0)
-		report_unreachable(query->guest, call->host);
+			"'%s' on '%s' uses or is based on '%s', a disk of '%s'", user,
+			use->user->host->places.host, path, guest->name);
+	if (fate == DISKS_OVERWRITTEN)
+		return cli_error(0, "its data would be overwritten too", "'%s' uses a disk of '%s'",
+			user, guest->name);
+	return cli_error(0,
+		use->user->source == STORAGE_BY_XL
+			? "remove that first, or move its xl file out of /etc/xen if that is obsolete"
+			: "remove that first, or give it a disk of its own",
+		"'%s' stays: '%s' uses its disk, too", guest->name, user);
+}
+
+enum exit_code guest_check_disk_users(
+	const struct guest *guest, const struct guest_disk *only, enum disk_fate fate)
+{
+	const char *path;
+	const struct storage_use *use = find_use(guest, only, fate, &path);
+
+	if (use)
+		return refuse_use(guest, use, path, fate);
+	for (const struct storage_host *host = read_users(guest)->hosts; host; host = host->next) {
+		const struct disk_places *places = &host->places;
+
+		if (places->is_silent && guest_host_number(guest, places->host) >= 0)
+			return cli_error(0, "try again when it answers",
+				"'%s' does not report whether its guests use a disk of '%s': %s",
+				places->host, guest->name, places->failure);
+		if (places->failure)
+			cli_report(guest->name,
+				"'%s' does not report whether its guests use the same disks: %s",
+				places->host, places->failure);
+	}
 	return EXIT_OK;
 }
 
-enum exit_code guest_check_indirect_users(
-	const struct guest *guest, const struct guest_disk *only, bool keep_disks)
+const char *guest_find_referrer(const struct guest *guest, const char *value)
 {
-	struct deadline deadline = deadline_in(120000);
-	struct host_call *calls = arena_alloc((size_t)guest->queried * sizeof(*calls));
-	struct query *queries = arena_alloc((size_t)guest->queried * sizeof(*queries));
-	enum exit_code code = EXIT_OK;
-	int count = 0;
+	for (struct storage_host *host = read_users(guest)->hosts; host && *value;
+		host = host->next) {
+		const struct storage_use *use = NULL;
 
-	if (guest->unreachable)
-		report_unreachable(guest, guest->unreachable);
-	for (int i = 0; i < guest->queried; i++) {
-		queries[count] = make_query(guest, only, i, keep_disks);
-		if (!queries[count].lines.count)
-			continue;
-		calls[count] = (struct host_call){
-			.host = guest->hosts[i],
-			.commands = shell_command("relevo_list_layers %p", &queries[count].doomed),
-			.input = join_lines(&queries[count].lines),
-		};
-		count++;
+		for (const struct storage_user *user = host->first; user; user = user->next)
+			if (strcasecmp(user->uuid, value) == 0 && is_other_user(guest, user))
+				return name_user(user);
+		while (*value == '/' && (use = storage_next_use(host, value, use)))
+			if (is_other_user(guest, use->user))
+				return name_user(use->user);
 	}
-	if (count)
-		host_call_all(guest->self, calls, count, &deadline);
-	for (int i = 0; i < count; i++) {
-		if (code == EXIT_OK)
-			code = check_reply(&queries[i], &calls[i]);
-		free(calls[i].text);
-	}
-	return code;
+	return NULL;
 }

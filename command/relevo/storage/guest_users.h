@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Finds other users of a VM's disks. */
+/* Finds other users of a VM's disks and files, on all hosts that were asked about the VM. */
 #ifndef RELEVO_GUEST_USERS_H
 #define RELEVO_GUEST_USERS_H
 
@@ -8,17 +8,25 @@
 #include "cli/message.h"
 #include "guest/guest.h"
 
-/*
- * Another VM or resource that uses the disk `only`, or any of the VM's disks if that is NULL.
- * Returns NULL if there is none. Valid until the next call.
- */
-const char *guest_find_disk_user(const struct guest *guest, const struct guest_disk *only);
+/* What will happen to the disks of a VM. */
+enum disk_fate {
+	DISKS_OVERWRITTEN,
+	DISKS_DELETED, /* except those that relevo does not manage */
+	DISKS_KEPT,    /* the VM is removed, but one copy of each disk stays */
+};
 
 /*
- * Refuses if another VM or resource reaches a disk of the VM through a link, a storage pool or a
- * backing file. Each host resolves its own paths. With `keep_disks`, what stays does not count.
+ * Refuses if another VM or resource names the disk `only` (NULL: any of the VM's disks), or reaches
+ * what will be lost through a link, a storage pool or a backing file. Also refuses if one of the
+ * VM's hosts cannot tell, and reports any other host that cannot.
  */
-enum exit_code guest_check_indirect_users(
-	const struct guest *guest, const struct guest_disk *only, bool keep_disks);
+enum exit_code guest_check_disk_users(
+	const struct guest *guest, const struct guest_disk *only, enum disk_fate fate);
+
+/* The name of such a user of disks that will be overwritten, or NULL. It reports nothing. */
+const char *guest_find_disk_user(const struct guest *guest, const struct guest_disk *only);
+
+/* Another VM or resource that uses this path, or that has this UUID; or NULL. */
+const char *guest_find_referrer(const struct guest *guest, const char *value);
 
 #endif

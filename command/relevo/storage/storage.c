@@ -18,13 +18,17 @@
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
 #include "guest/host_list.h"
+#include "guest/hypervisor.h"
+#include "guest/vm_definition.h"
 #include "remote/host_facts.h"
 #include "storage/drbd_disks.h"
+#include "storage/guest_users.h"
 #include "storage/storage_directory.h"
 #include "storage/storage_drbd.h"
 #include "storage/storage_lvm.h"
 
-const struct storage_kind *const storage_kinds[] = { &storage_drbd, &storage_lvm,
+/* In the order in which the disks of a VM are removed. */
+static const struct storage_kind *const storage_kinds[] = { &storage_drbd, &storage_lvm,
 	&storage_directory, NULL };
 
 /* The host whose view of the storage counts: this one, or else the first. */
@@ -140,12 +144,34 @@ static enum exit_code discover_directory(struct storage_choice *ret, const struc
 	return code;
 }
 
+/* The directory of a model's first disk, if that is a file and no host has a volume group; or NULL.
+ */
+static const char *find_model_directory(const struct guest *guest, const xmlNode *model)
+{
+	const struct vm_definition *definition = guest_resource_definition(guest, 0, model);
+
+	for (int i = 0; i < guest->count; i++)
+		if (guest->facts[i].groups)
+			return NULL;
+	vm_each_disk (disk, definition ? definition->domain : NULL)
+		if (!disk.is_read_only)
+			return disk.is_file && *disk.path == '/' &&
+					       strncmp(disk.path, "/dev/", 5) != 0
+				       ? arena_printf("%.*s",
+						 (int)(strrchr(disk.path, '/') - disk.path),
+						 disk.path)
+				       : NULL;
+	return NULL;
+}
+
 enum exit_code storage_discover(struct storage_choice *ret, const struct guest *guest,
 	const char *directory, const char *group, const xmlNode *model)
 {
 	const struct host_facts *own = find_reference(guest);
 	struct words sharers = { 0 };
 
+	if (!directory && !group)
+		directory = find_model_directory(guest, model);
 	*ret = (struct storage_choice){ .kind = &storage_directory, .place = directory };
 	if (directory)
 		return discover_directory(ret, guest);
@@ -181,4 +207,40 @@ const struct storage_kind *storage_of_leftover(const struct guest *guest, const 
 	if (storage_lvm_has_leftover(guest, name))
 		return &storage_lvm;
 	return drbd_disks_find_pending_removal(guest, name) ? &storage_drbd : NULL;
+}
+
+struct removal_proof {
+	const struct guest *guest;
+	const struct guest_disk *only;
+	bool keep;
+};
+
+const struct removal_proof *storage_prove_removal(
+	struct plan *plan, const struct guest *guest, const struct guest_disk *only, bool keep)
+{
+	struct removal_proof *proof = arena_alloc(sizeof(*proof));
+
+	*proof = (struct removal_proof){ guest, only, keep };
+	if (guest_check_disk_users(guest, only, keep ? DISKS_KEPT : DISKS_DELETED) != EXIT_OK)
+		return NULL;
+	for (int i = 0; plan && storage_kinds[i]; i++)
+		if (storage_kinds[i]->check_removal &&
+			storage_kinds[i]->check_removal(plan, guest, keep) != EXIT_OK)
+			return NULL;
+	return proof;
+}
+
+void storage_plan_removal(struct plan *plan, const struct removal_proof *proof)
+{
+	for (int i = 0; storage_kinds[i]; i++)
+		storage_kinds[i]->plan_removal(plan, proof->guest, proof->keep);
+}
+
+enum exit_code storage_remove_disk(struct disk_change *change, const struct removal_proof *proof,
+	const char *name, bool *ret_is_deleted)
+{
+	const struct storage_kind *kind = proof->only ? storage_of_disk(proof->only)
+						      : storage_of_leftover(proof->guest, name);
+
+	return kind ? kind->remove_disk(change, name, ret_is_deleted) : EXIT_OK;
 }

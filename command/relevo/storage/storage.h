@@ -10,9 +10,6 @@
 #include "guest/guest.h"
 #include "storage/storage_kind.h"
 
-/* All kinds, in the order in which a VM's disks are removed. The list ends with NULL. */
-extern const struct storage_kind *const storage_kinds[];
-
 struct storage_choice {
 	const struct storage_kind *kind;
 	const char *place;  /* as in struct new_disk */
@@ -32,5 +29,24 @@ const struct storage_kind *storage_of_disk(const struct guest_disk *disk);
 
 /* The kind of a disk with this name that only an interrupted removal has left, or NULL. */
 const struct storage_kind *storage_of_leftover(const struct guest *guest, const char *name);
+
+/* Shows that nothing else uses the disks of a VM. Only storage_prove_removal() makes one. */
+struct removal_proof;
+
+/*
+ * Proves that the disk `only` may be removed, or with NULL all disks of the VM. With `keep`, one
+ * copy of each stays. `plan` gets the checks for the removal of the whole VM, and is otherwise
+ * NULL. Reports a refusal, and returns NULL.
+ */
+const struct removal_proof *storage_prove_removal(
+	struct plan *plan, const struct guest *guest, const struct guest_disk *only, bool keep);
+
+/* Plans the removal of all disks of a stopped VM. */
+void storage_plan_removal(struct plan *plan, const struct removal_proof *proof);
+
+/* Plans the removal of the disk with this name, or of its leftovers, after the VM has released it.
+ */
+enum exit_code storage_remove_disk(struct disk_change *change, const struct removal_proof *proof,
+	const char *name, bool *ret_is_deleted);
 
 #endif

@@ -25,6 +25,7 @@
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "remote/volume.h"
+#include "storage/guest_users.h"
 #include "storage/storage_access.h"
 #include "storage/storage_proof.h"
 

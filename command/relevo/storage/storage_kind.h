@@ -13,8 +13,8 @@
 #include "cli/message.h"
 #include "cli/words.h"
 #include "guest/cib_entries.h"
+#include "guest/drbd/new_drbd.h"
 #include "guest/guest.h"
-#include "guest/new_drbd.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
 

@@ -83,10 +83,10 @@ static struct commands check_host(const struct guest *guest, int host)
 	return commands;
 }
 
-/* The VM's own hosts have, and the others were asked whether they use its disks. */
+/* True if the host has answered the query about the VM, as all of the VM's own hosts must. */
 static bool has_answered(const struct guest *guest, int host)
 {
-	return host < guest->count || (guest->reply[host] && *guest->reply[host]);
+	return host < guest->count || !guest->silence[host];
 }
 
 /* A host that join admits meanwhile would have the old definition. */
@@ -160,6 +160,7 @@ static struct commands remove_files(const struct words *paths, const char *reply
 			arena_printf("%.*s", length, reply));
 		reply += length + (reply[length] == '\n');
 	}
+	shell_add(&commands, "relevo_check_unlocked %p", paths);
 	shell_add(&commands, "rm -f %p", paths);
 	return commands;
 }

@@ -12,7 +12,7 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
-#include "guest/drbd_config.h"
+#include "guest/drbd/drbd_config.h"
 #include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
@@ -71,11 +71,9 @@ static void add_part(const struct guest *guest, struct snapshot_parts *parts, co
 enum exit_code vm_snapshot_find_parts(const struct guest *guest, struct snapshot_parts *ret)
 {
 	const char *store = cib_parameter(guest->primitive, "firmware_store");
-	const char *user = guest_find_disk_user(guest, NULL);
 
-	if (user)
-		return cli_error(0, "a rollback would overwrite its data too",
-			"'%s' uses a disk of '%s'", user, guest->name);
+	if (guest_check_disk_users(guest, NULL, DISKS_OVERWRITTEN) != EXIT_OK)
+		return EXIT_REFUSED;
 	ret->count = 0;
 	for (int i = 0; i < guest->disks; i++)
 		if (!guest->disk[i].read_only && !guest->disk[i].own)

@@ -23,7 +23,7 @@
 #include "cli/message.h"
 #include "cli/subcommand.h"
 #include "cli/words.h"
-#include "guest/drbd_edit.h"
+#include "guest/drbd/drbd_edit.h"
 #include "guest/guest.h"
 #include "guest/guest_firmware.h"
 #include "guest/guest_identity.h"
@@ -33,6 +33,7 @@
 #include "guest/guest_steps.h"
 #include "guest/host_list.h"
 #include "guest/hypervisor.h"
+#include "guest/vm_definition.h"
 #include "libvirt/virt_files.h"
 #include "libvirt/virt_xml.h"
 #include "ocf/param.h"
@@ -179,11 +180,10 @@ static struct words list_files(const struct guest *guest)
 	const char *store = options.keep ? NULL : find_store_file(guest);
 	struct words files = { 0 };
 
-	xml_each (device, xml_child(root, "devices"), NULL) {
-		const char *path = xml_get(xml_child(device, "log"), "file");
+	for (const struct vm_reference *each = vm_references(root); each; each = each->next) {
+		bool is_output = each->role == VM_DEVICE && xml_is(each->element, "type", "file");
+		const char *path = is_output || each->role == VM_LOG ? each->path : "";
 
-		if (xml_is(device, "type", "file") && !xml_named(device, "disk"))
-			path = xml_get(xml_child(device, "source"), "path");
 		if (*path && guest_owns_file(guest, path) && !guest_has_original(guest) &&
 			!words_contain(&files, path) && is_exclusive(guest, path))
 			words_add(&files, path);
@@ -369,7 +369,7 @@ static bool plan_cluster(struct plan *plan, const struct guest *guest)
 
 static void plan_locks(struct plan *plan, const struct guest *guest)
 {
-	plan_add_step(plan, guest->all, "relevo_remove_locks " PLAN_LOCKS "%s", guest->name)
+	plan_add_step(plan, guest->all, "relevo_remove_locks " PLAN_LOCKS "%s", guest->id)
 		->no_rollback = true;
 }
 
@@ -431,8 +431,6 @@ static bool has_any_part(const struct guest *guest)
 /* Refuses a VM whose disks must not or cannot be removed. */
 static enum exit_code check_removal(const struct guest *guest)
 {
-	const char *disk_user = guest_find_disk_user(guest, NULL);
-
 	for (int i = 0; i < guest->count; i++) {
 		const char *job = guest_job(guest, i);
 
@@ -450,12 +448,6 @@ static enum exit_code check_removal(const struct guest *guest)
 	if (!has_any_part(guest))
 		return cli_error(
 			0, "relevo status lists them", "there is no guest '%s'", guest->name);
-	if (disk_user)
-		return cli_error(0,
-			guest_hypervisor(guest) == &hypervisor_xen
-				? "remove that first, or move its xl file out of /etc/xen if that is obsolete"
-				: "remove that first, or give it a disk of its own",
-			"'%s' stays: '%s' uses its disk, too", guest->name, disk_user);
 	return EXIT_OK;
 }
 
@@ -579,20 +571,20 @@ static void describe_plan(const struct guest *guest)
 enum exit_code remove_plan(struct plan *plan, const struct guest *guest)
 {
 	enum exit_code code = check_definition(guest);
+	const struct removal_proof *proof;
 
 	if (code == EXIT_OK)
 		code = check_removal(guest);
-	for (int i = 0; storage_kinds[i] && code == EXIT_OK; i++)
-		if (storage_kinds[i]->check_removal)
-			code = storage_kinds[i]->check_removal(plan, guest, options.keep);
 	if (code != EXIT_OK)
 		return code;
+	proof = storage_prove_removal(plan, guest, NULL, options.keep);
+	if (!proof)
+		return EXIT_REFUSED;
 	if (guest->primitive)
 		host_list_warn_of_skipped(guest->primitive);
 	proof_require_same_guest(plan, guest);
 	plan_stop(plan, guest);
-	for (int i = 0; storage_kinds[i]; i++)
-		storage_kinds[i]->plan_removal(plan, guest, options.keep);
+	storage_plan_removal(plan, proof);
 	plan_files(plan, guest);
 	if (!plan_cluster(plan, guest))
 		return EXIT_REFUSED;
@@ -637,8 +629,6 @@ static enum exit_code remove_guest(struct plan *plan, const struct guest *guest)
 	code = services_plan_without_vm(plan, guest->cib, guest->id);
 	if (code == EXIT_OK)
 		code = remove_plan(plan, guest);
-	if (code == EXIT_OK)
-		code = guest_check_indirect_users(guest, NULL, options.keep);
 	if (code != EXIT_OK)
 		return code;
 	if (!plan_options.print)
@@ -654,7 +644,7 @@ static enum exit_code read_and_remove_guest(const char *name, const struct deadl
 	static struct guest guest;
 	enum exit_code code = guest_read(&guest, name, deadline);
 	struct plan plan = {
-		.subject = name,
+		.subject = guest.id,
 		.self = guest.self,
 		.hosts = guest.all,
 		.confirm = name,

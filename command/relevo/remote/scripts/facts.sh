@@ -105,10 +105,9 @@ relevo_host_facts() (
 	! command -v drbdadm >/dev/null || drbdadm dump-xml
 )
 
-# FILE URI DOMAIN OTHER_FILE...: one VM, the definitions of the other VMs, and DRBD's files.
+# FILE URI DOMAIN: one VM, and DRBD's files.
 relevo_guest_facts() (
 	file=$1 uri=$2 domain=$3
-	shift 3
 	relevo_part version
 	relevo_file_version "$file"
 	relevo_part file
@@ -131,16 +130,6 @@ relevo_guest_facts() (
 	esac 2>/dev/null || :
 	relevo_part defined
 	timeout 20 virsh -c "$uri" list --all --name --persistent 2>/dev/null || :
-	for file in "$@" /etc/libvirt/qemu/*.xml /etc/libvirt/libxl/*.xml; do
-		relevo_part other "$file"
-		[ ! -e "$file" ] || cat "$file" 2>/dev/null || :
-	done
-	# A VM that runs need not be defined, or may have been given more disks since it was.
-	for file in /run/libvirt/libxl/*.xml /run/libvirt/qemu/*.xml; do
-		relevo_part domain "$file"
-		[ ! -e "$file" ] || sed -n '/^ *<domain /,/^ *<\/domain>/p' "$file" 2>/dev/null || :
-	done
-	relevo_xl_definitions
 	drbdadm dump-xml 2>/dev/null | sed -n 's/.*conf-file-line="\([^:]*\):.*/\1/p' | sort -u |
 		while read -r file; do
 			relevo_part "$file"

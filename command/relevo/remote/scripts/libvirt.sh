@@ -40,17 +40,6 @@ relevo_check_definition() (
 	relevo_fail "$reason"
 )
 
-# URI NETWORK
-relevo_check_network() (
-	virsh -c "$1" net-uuid "$2" >/dev/null 2>&1 || relevo_fail "libvirt has no network '$2' (--bridge=NAME takes a bridge instead)"
-	! virsh -c "$1" net-info "$2" | grep -q '^Active: *no' || relevo_fail "libvirt's network '$2' is off (virsh net-start, and net-autostart)"
-)
-
-# INTERFACE
-relevo_check_interface() (
-	[ -e "/sys/class/net/$1" ] || relevo_fail "there is no interface '$1' (create it, or choose another with --bridge=NAME)"
-)
-
 # PATH
 relevo_check_path() (
 	[ -e "$1" ] || relevo_fail "there is no '$1' (copy it there)"
@@ -270,32 +259,20 @@ relevo_pool_path() (
 
 # FORMAT PATH: prints the path, and those of its backing files and data files. qemu-img's own
 # --backing-chain prints nothing if one layer cannot be opened, such as a DRBD device on a Secondary.
+# For a file that cannot be read, a line with "!" and the reason follows.
 relevo_image_layers() (
 	format=$1 path=$2 depth=0
 	while [ -n "$path" ] && [ $((depth += 1)) -le 200 ]; do
 		printf '%s\n' "$path"
 		if [ "$format" = raw ] || [ ! -e "$path" ]; then break; fi
-		info=$(qemu-img info -U "$path" 2>/dev/null) || break
+		if ! info=$(qemu-img info -U "$path" 2>&1); then
+			[ ! -f "$path" ] || printf '!%s\n' "$info" | head -n 1
+			break
+		fi
 		case $info in *'data file: '* | *'backing file: '*) ;; *) break ;; esac
 		printf '%s\n' "$info" | sed -n 's/^ *data file: //p'
 		format=$(printf '%s\n' "$info" | sed -n 's/^backing file format: //p')
 		path=$(printf '%s\n' "$info" | sed -n 's/^backing file: .* (actual path: \(.*\))$/\1/p; t; s/^backing file: //p')
-	done
-)
-
-# KNOWN_PATH...: reads lines with a number, a format, a pool or "/", and a volume or path, separated
-# by tabs. Prints the number with each layer of that disk, under its known path if it has one.
-relevo_list_layers() (
-	tab=$(printf '\t')
-	while IFS=$tab read -r number format pool path; do
-		[ "$pool" = / ] || path=$(relevo_pool_path "$pool" "$path" </dev/null)
-		relevo_image_layers "$format" "$path" </dev/null | while IFS= read -r layer; do
-			for known; do
-				# shellcheck disable=SC3013 # dash, bash and busybox have -ef
-				if [ "$layer" -ef "$known" ]; then layer=$known; fi
-			done
-			printf '%s %s\n' "$number" "$layer"
-		done
 	done
 )
 

@@ -27,11 +27,13 @@
 #include "cli/words.h"
 #include "cluster/cluster_tools.h"
 #include "drbd/drbd.h"
+#include "guest/drbd/new_drbd.h"
 #include "guest/guest.h"
+#include "guest/guest_identity.h"
 #include "guest/guest_memory.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
-#include "guest/new_drbd.h"
+#include "guest/hypervisor.h"
 #include "libvirt/virt_xml.h"
 #include "net/prefix.h"
 #include "ocf/param.h"
@@ -369,20 +371,16 @@ static enum exit_code check_options(struct add *add)
 static enum exit_code check_name_unused(const struct guest *guest)
 {
 	for (int i = 0; i < guest->count; i++) {
-		const char *reply = guest->reply[i];
-		auto_free char *element = NULL;
-		size_t size;
-		const char *file = reply_part(reply, "file", &size);
+		struct words others = guest_list_other_definitions(guest, i);
+		const char *file = reply_text(guest->reply[i], "file");
 
-		if (size && !memmem(file, size, GUEST_UNFINISHED, strlen(GUEST_UNFINISHED)))
+		if (*file && !strstr(file, GUEST_UNFINISHED))
 			return cli_error(0, "choose another name, or remove it",
 				"there is a file '%s' on '%s'", guest->file, guest->hosts[i]);
 		if (add_options.adopt && host_name_equal(guest->hosts[i], guest->self))
 			continue;
-		if (asprintf(&element, "<name>%s</name>", guest->name) < 0)
-			abort();
-		for (const char *at = reply; *(at = reply_part(at, "other", &size)); at += size)
-			if (memmem(at, size, element, strlen(element)))
+		for (int j = 0; j < others.count; j++)
+			if (strstr(others.word[j], arena_printf("<name>%s</name>", guest->name)))
 				return cli_error(0, "choose another name",
 					"libvirt on '%s' has a guest '%s'", guest->hosts[i],
 					guest->name);
@@ -409,9 +407,9 @@ static long long choose_memory(
 static enum exit_code choose_sizes(struct add *add)
 {
 	struct domain_size size = { 0 };
-	auto_free char *part = NULL;
-	const char *text;
-	size_t length;
+	const char *text =
+		add->source_xml ? add->source_xml : guest_resource_file(&add->guest, 0, add->model);
+	size_t length = strlen(text);
 
 	add->memory = add_options.memory ? add_options.memory : DEFAULT_MEMORY;
 	add->vcpus = add_options.vcpus ? add_options.vcpus : 2;
@@ -424,14 +422,6 @@ static enum exit_code choose_sizes(struct add *add)
 	if (!add->model && !add->source_xml)
 		return cli_error(0, "relevo status lists them",
 			"the cluster has no guest '%s' of ocf:relevo:domain", add_options.like);
-	if (add->source_xml) {
-		text = add->source_xml;
-		length = strlen(text);
-	} else {
-		if (asprintf(&part, "other %s", cib_parameter(add->model, "config")) < 0)
-			abort();
-		text = reply_part(add->guest.reply[0], part, &length);
-	}
 	if (domain_size_parse(text, length, &size) < 0)
 		return cli_error(0, NULL, "cannot read the file of '%s' on '%s'",
 			add->source_xml ? add->name : add_options.like, add->guest.hosts[0]);
@@ -735,7 +725,6 @@ static void report_result(const struct add *add)
 		snprintf(suffix, sizeof(suffix), "; %d %% of its disk is in sync on %s",
 			drbd.resync.permille / 10, find_peer(add));
 	report_location(add, suffix);
-	host_facts_free(facts, 1);
 	report_access(add);
 }
 
@@ -819,8 +808,6 @@ static enum exit_code run_add(char *const operands[], const struct deadline *dea
 	if (code == EXIT_OK)
 		code = services_follow_new_vm(add.guest.id, &add_options.address);
 	free(add.source_xml);
-	for (int i = 0; i < add_count_volumes(&add); i++)
-		host_facts_free(&add.disk[i].target.mirror.tiebreaker.facts, 1);
 	guest_free(&add.guest);
 	return code;
 }

@@ -9,10 +9,11 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "cli/xml_edit.h"
 #include "guest/guest.h"
+#include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
 #include "guest/hypervisor.h"
-#include "guest/xml_edit.h"
 #include "remote/reply.h"
 
 /* Selects the devices that any current Linux supports. */
@@ -91,20 +92,20 @@ bool add_adopts_volume(const struct add *add)
 
 bool add_is_in_use(const struct add *add, const char *identifier)
 {
+	struct words others = guest_list_other_definitions(&add->guest, -1);
+
 	for (int i = 0; i < add->guest.count; i++) {
 		const struct host_facts *facts = &add->guest.facts[i];
-		size_t size;
 
 		/* A shared volume has the UUID of its VM, which may be in another zone. */
 		for (int j = 0; j < facts->volumes; j++)
 			if (strcasestr(facts->volume[j].tags, identifier) &&
 				!guest_has_tag(&add->guest, &facts->volume[j], ""))
 				return true;
-		for (const char *at = add->guest.reply[i]; *(at = reply_part(at, "other", &size));
-			at += size)
-			if (strcasestr(arena_printf("%.*s", (int)size, at), identifier))
-				return true;
 	}
+	for (int i = 0; i < others.count; i++)
+		if (strcasestr(others.word[i], identifier))
+			return true;
 	return false;
 }
 

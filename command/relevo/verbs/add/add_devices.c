@@ -9,10 +9,11 @@
 #include "base/xml.h"
 #include "cli/arena.h"
 #include "cli/message.h"
+#include "cli/xml_edit.h"
 #include "guest/firmware_store.h"
 #include "guest/guest_firmware.h"
 #include "guest/guest_xml.h"
-#include "guest/xml_edit.h"
+#include "guest/vm_definition.h"
 #include "libvirt/virt_files.h"
 #include "libvirt/virt_xml.h"
 #include "verbs/add/add_context.h"
@@ -33,13 +34,13 @@ const char *add_disk_format(const char *type)
 /* What ties a disk to its host or to other VMs, or NULL. */
 static const char *find_disk_dependency(const xmlNode *disk)
 {
-	const xmlNode *source = xml_child(disk, "source");
+	struct vm_reference reference = vm_reference_of(disk);
 
-	if (!*xml_get(source, "dev") && !*xml_get(source, "file") && !*xml_get(source, "pool"))
+	if (!reference.is_file && !reference.is_block && !*reference.pool)
 		return "a disk that is neither a file nor a device";
-	if (xml_child(disk, "encryption") || xml_child(source, "encryption"))
+	if (reference.is_encrypted)
 		return "a disk that qemu encrypts";
-	if (xml_child(source, "slices"))
+	if (xml_child(reference.source, "slices"))
 		return "a disk that is a slice of its source";
 	if (xml_child(disk, "shareable"))
 		return "a disk that it shares with other VMs";

@@ -7,7 +7,7 @@
 
 #include "base/xml.h"
 #include "cli/arena.h"
-#include "guest/xml_edit.h"
+#include "cli/xml_edit.h"
 #include "storage/storage_drbd.h"
 #include "verbs/add/add_seed.h"
 

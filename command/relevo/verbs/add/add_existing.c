@@ -16,10 +16,11 @@
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/message.h"
+#include "cli/xml_edit.h"
 #include "guest/guest_cpu.h"
 #include "guest/guest_xml.h"
 #include "guest/hypervisor.h"
-#include "guest/xml_edit.h"
+#include "guest/vm_definition.h"
 #include "libvirt/virt_files.h"
 #include "libvirt/virt_xml.h"
 #include "remote/reply.h"
@@ -83,7 +84,7 @@ static void move_disk(struct add *add, xmlNode *disk, const struct add_disk *new
 {
 	xmlNode *driver = xml_child(disk, "driver") ? xml_child(disk, "driver")
 						    : xml_add(disk, "driver", "name", "qemu", NULL);
-	xmlNode *source = xml_child(disk, "source");
+	xmlNode *source = vm_reference_of(disk).source;
 	const struct storage_kind *kind = add->storage.kind;
 	const char *format =
 		kind->is_block ? kind->format : guest_hypervisor(&add->guest)->image_format;
@@ -111,7 +112,7 @@ static void move_disk(struct add *add, xmlNode *disk, const struct add_disk *new
 /* The drive stays. The VM must also start on a host that lacks the medium. */
 static void loosen_medium(struct add *add, xmlNode *drive)
 {
-	xmlNode *source = xml_child(drive, "source");
+	xmlNode *source = vm_reference_of(drive).source;
 	const char *target = xml_get(xml_child(drive, "target"), "dev");
 
 	if (!source || xml_is(source, "startupPolicy", "optional"))
@@ -255,7 +256,7 @@ static void rename_file(const struct add *add, xmlNode *element, const char *att
 /* Returns false for a device that only one VM can have. */
 static bool separate_device(struct add *add, xmlNode *device)
 {
-	xmlNode *source = xml_child(device, "source"), *id = xml_child(device, "cid");
+	xmlNode *source = vm_reference_of(device).source, *id = xml_child(device, "cid");
 
 	if (xml_named(device, "hostdev") || xml_is(device, "type", "hostdev") ||
 		xml_named(device, "lease") || xml_named(device, "shmem") ||
@@ -290,8 +291,8 @@ static void restore_links(xmlNode *devices, const char *model, size_t size)
 xmlDoc *add_copy_definition(struct add *add)
 {
 	const char *file = cib_parameter(add->model, "config");
-	size_t size;
-	const char *text = reply_part(add->guest.reply[0], arena_printf("other %s", file), &size);
+	const char *text = guest_resource_file(&add->guest, 0, add->model);
+	size_t size = strlen(text);
 	auto_free char *copy = NULL;
 	static struct guest_xml guest;
 	xmlNode *domain, *devices, *nvram;

@@ -9,12 +9,14 @@
 
 #include "base/xml.h"
 #include "cli/arena.h"
+#include "cli/xml_edit.h"
+#include "guest/guest_identity.h"
 #include "guest/guest_read.h"
-#include "guest/xml_edit.h"
+#include "guest/vm_definition.h"
+#include "guest/vm_portable.h"
 #include "remote/plan.h"
 #include "remote/reply.h"
 #include "remote/shell.h"
-#include "storage/vm_portable.h"
 
 #define LOOPBACK "127.0.0.1"
 
@@ -35,15 +37,12 @@ static bool is_taken(const struct add *add, const char *attribute, const char *v
 	const char *own = arena_printf("<name>%s</name>", add->name);
 	const char *forms[] = { arena_printf(" %s='%s'", attribute, value),
 		arena_printf(" %s=\"%s\"", attribute, value) };
-	size_t size;
+	struct words others = guest_list_other_definitions(&add->guest, -1);
 
-	for (int i = 0; i < add->guest.count && *value; i++)
-		for (const char *at = add->guest.reply[i]; *(at = reply_part(at, "other", &size));
-			at += size)
-			if (!memmem(at, size, own, strlen(own)) &&
-				(memmem(at, size, forms[0], strlen(forms[0])) ||
-					memmem(at, size, forms[1], strlen(forms[1]))))
-				return true;
+	for (int i = 0; i < others.count && *value; i++)
+		if (!strstr(others.word[i], own) &&
+			(strstr(others.word[i], forms[0]) || strstr(others.word[i], forms[1])))
+			return true;
 	return false;
 }
 
@@ -146,10 +145,7 @@ static void adapt_graphics(struct adaption *adaption, xmlNode *graphics)
 	listen_locally(adaption, graphics, graphics, "listen");
 	for (xmlNode *listen = xml_child(graphics, "listen"); listen;
 		listen = xml_next(listen, "listen")) {
-		if (xml_is(listen, "type", "network"))
-			shell_add(&adaption->checks, "relevo_check_network %s %s",
-				adaption->add->guest.uri, xml_get(listen, "network"));
-		else
+		if (!xml_is(listen, "type", "network"))
 			listen_locally(adaption, graphics, listen, "address");
 		require_directory(adaption, graphics, xml_get(listen, "socket"));
 	}
@@ -169,8 +165,8 @@ static enum exit_code adapt_character_device(struct adaption *adaption, xmlNode 
 	const char *log = xml_get(xml_child(device, "log"), "file");
 	bool is_file = xml_is(device, "type", "file");
 
-	for (xmlNode *source = xml_child(device, "source"); source;
-		source = xml_next(source, "source")) {
+	for (xmlNode *source = vm_reference_of(device).source; source;
+		source = vm_next_source(source)) {
 		const char *path = xml_get(source, "path"), *port = xml_get(source, "service");
 		bool is_bound = xml_is(source, "mode", "bind");
 
@@ -200,7 +196,7 @@ static enum exit_code adapt_character_device(struct adaption *adaption, xmlNode 
 static void adapt_interface(struct adaption *adaption, xmlNode *nic)
 {
 	struct add *add = adaption->add;
-	const char *bridge = xml_get(xml_child(nic, "source"), "bridge");
+	const char *bridge = vm_reference_of(nic).bridge;
 	const char *tap = xml_get(xml_child(nic, "target"), "dev");
 
 	if (is_taken(add, "dev", tap)) {
@@ -209,9 +205,6 @@ static void adapt_interface(struct adaption *adaption, xmlNode *nic)
 			tap);
 		xml_remove_all(nic, "target");
 	}
-	xml_each (filter, nic, "filterref")
-		shell_add(&adaption->checks, "relevo_check_filter %s %s", add->guest.uri,
-			xml_get(filter, "filter"));
 	if (add_is_xen(add))
 		return;
 	require_path(adaption, nic, xml_get(xml_child(nic, "script"), "path"));
@@ -238,7 +231,7 @@ static void adapt_vsock(struct adaption *adaption, xmlNode *vsock)
 
 static enum exit_code adapt_device(struct adaption *adaption, xmlNode *device)
 {
-	const xmlNode *source = xml_child(device, "source");
+	const xmlNode *source = vm_reference_of(device).source;
 
 	if (vm_is_character_device(device))
 		return adapt_character_device(adaption, device);

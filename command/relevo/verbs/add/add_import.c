@@ -19,12 +19,13 @@
 #include "base/xml.h"
 #include "cli/arena.h"
 #include "cli/message.h"
+#include "cli/xml_edit.h"
 #include "guest/firmware_store.h"
 #include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
 #include "guest/image.h"
+#include "guest/vm_definition.h"
 #include "guest/xl_config.h"
-#include "guest/xml_edit.h"
 #include "libvirt/virt_xml.h"
 #include "remote/shell.h"
 #include "storage/backup_files.h"
@@ -81,9 +82,7 @@ static enum exit_code check_used_once(const struct add *add, const struct disk_s
 
 static enum exit_code read_disk(struct add *add, const xmlNode *element, struct disk_source *ret)
 {
-	const xmlNode *source = xml_child(element, "source");
-	const char *path = xml_get(source, *xml_get(source, "dev") ? "dev" : "file");
-	const char *format = xml_get(xml_child(element, "driver"), "type");
+	const char *path = vm_reference_of(element).path, *format = vm_reference_of(element).format;
 
 	if (!*path)
 		return cli_error(0, "virsh vol-path prints the path to put into the definition",

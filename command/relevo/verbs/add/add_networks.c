@@ -10,8 +10,10 @@
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/words.h"
+#include "cli/xml_edit.h"
 #include "guest/guest_parts.h"
-#include "guest/xml_edit.h"
+#include "guest/hypervisor.h"
+#include "guest/vm_definition.h"
 #include "remote/reply.h"
 
 /* What --bridge says. */
@@ -102,25 +104,10 @@ static struct words list_packaged_networks(const struct ovf *ovf)
 /* The bridge of the model's first NIC. */
 static void find_model_bridge(const struct add *add, char ret[64])
 {
-	const char *file = add->model ? cib_parameter(add->model, "config") : "";
-	auto_free char *part = NULL;
-	size_t size;
-	const char *text;
-	xmlDoc *document;
+	const struct vm_definition *model = guest_resource_definition(&add->guest, 0, add->model);
 
-	*ret = '\0';
-	if (asprintf(&part, "other %s", file) < 0)
-		abort();
-	text = reply_part(add->guest.reply[0], part, &size);
-	document = xml_read(text, size);
-	if (!document)
-		return;
 	snprintf(ret, 64, "%s",
-		xml_get(xml_child(xml_child(xml_child(xmlDocGetRootElement(document), "devices"),
-					  "interface"),
-				"source"),
-			"bridge"));
-	xmlFreeDoc(document);
+		vm_reference_of(vm_first_device(model ? model->domain : NULL, "interface")).bridge);
 }
 
 enum exit_code add_choose_bridge(struct add *add)
@@ -230,12 +217,12 @@ void add_write_packaged_nics(struct add *add, xmlNode *devices)
 /* The bridge, libvirt network or device of a card, with its port group and VLAN: "ovs0.42". */
 static const char *name_network(const xmlNode *nic)
 {
-	static const char *const attributes[] = { "network", "bridge", "dev" };
-	const xmlNode *source = xml_child(nic, "source");
-	const char *name = "";
+	struct vm_reference card = vm_reference_of(nic);
+	const xmlNode *source = card.source;
+	const char *name = arena_printf("%s", *card.network  ? card.network
+					      : *card.bridge ? card.bridge
+							     : card.link);
 
-	for (size_t i = 0; i < ARRAY_SIZE(attributes) && !*name; i++)
-		name = arena_printf("%s", xml_get(source, attributes[i]));
 	if (*xml_get(source, "portgroup"))
 		name = arena_printf("%s.%s", name, xml_get(source, "portgroup"));
 	xml_each (tag, xml_child(nic, "vlan"), "tag")

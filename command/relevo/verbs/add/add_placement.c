@@ -19,9 +19,9 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "cli/xml_edit.h"
 #include "guest/cib_entries.h"
 #include "guest/guest_cpu.h"
-#include "guest/xml_edit.h"
 #include "verbs/add/add_context.h"
 
 #define HOME_SCORE "100"

@@ -26,6 +26,7 @@
 #include "guest/guest_parts.h"
 #include "guest/hypervisor.h"
 #include "guest/image_source.h"
+#include "guest/vm_definition.h"
 #include "remote/plan.h"
 #include "remote/reply.h"
 #include "remote/shell.h"
@@ -101,7 +102,7 @@ static enum exit_code read_image_size(const struct add *add, struct disk_source 
 /* Asks libvirt for the disk's capacity, and for the path of a volume in one of its pools. */
 static enum exit_code ask_libvirt(struct add *add, const xmlNode *disk, struct disk_source *ret)
 {
-	const xmlNode *source = xml_child(disk, "source");
+	const xmlNode *source = vm_reference_of(disk).source;
 	const char *path;
 	struct words arguments = { 0 };
 	auto_free char *reply = NULL;
@@ -129,11 +130,10 @@ static enum exit_code ask_libvirt(struct add *add, const xmlNode *disk, struct d
 
 static enum exit_code read_disk(struct add *add, const xmlNode *disk, struct disk_source *ret)
 {
-	const xmlNode *source = xml_child(disk, "source");
-	const char *format = xml_get(xml_child(disk, "driver"), "type");
+	const char *format = vm_reference_of(disk).format;
 	const struct words *image;
 
-	ret->path = arena_printf("%s", xml_get(source, *xml_get(source, "dev") ? "dev" : "file"));
+	ret->path = arena_printf("%s", vm_reference_of(disk).path);
 	if (!add_is_xen(add) && ask_libvirt(add, disk, ret) != EXIT_OK)
 		return EXIT_REFUSED;
 	ret->name = ret->path;

@@ -21,15 +21,17 @@
 #include "base/xml.h"
 #include "cli/arena.h"
 #include "cli/message.h"
+#include "cli/xml_edit.h"
 #include "guest/firmware_store.h"
 #include "guest/guest.h"
 #include "guest/guest_check.h"
 #include "guest/guest_cpu.h"
 #include "guest/guest_firmware.h"
+#include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_xml.h"
 #include "guest/hypervisor.h"
-#include "guest/xml_edit.h"
+#include "guest/vm_definition.h"
 #include "libvirt/virt_xml.h"
 #include "remote/reply.h"
 #include "verbs/add/add_context.h"
@@ -304,21 +306,15 @@ static enum exit_code choose_firmware(struct add *add, xmlNode *domain)
 /* A VM that was renamed keeps the path of its variables, which has its old name. */
 static const char *find_variables_user(const struct add *add)
 {
-	for (int i = 0; i < add->guest.count; i++) {
-		size_t size;
+	struct words others = guest_list_other_definitions(&add->guest, -1);
 
-		for (const char *at = add->guest.reply[i]; *(at = reply_part(at, "other", &size));
-			at += size) {
-			struct domain_firmware firmware;
-			struct domain_xml other;
-			const char *why;
+	for (int i = 0; i < others.count; i++) {
+		const struct vm_definition *other =
+			vm_definition_read(others.word[i], strlen(others.word[i]), "");
 
-			if (domain_xml_parse(at, size, &other, &why) == 0 &&
-				strcmp(other.name, add->name) != 0 &&
-				domain_firmware_parse(at, size, &firmware) == 0 &&
-				strcmp(firmware.variables, add->variables) == 0)
-				return arena_printf("%s", other.name);
-		}
+		if (other && strcmp(other->name, add->name) != 0 &&
+			strcmp(other->firmware.variables, add->variables) == 0)
+			return other->name;
 	}
 	return NULL;
 }

@@ -16,10 +16,11 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "cli/xml_edit.h"
 #include "guest/guest_firmware.h"
 #include "guest/guest_parts.h"
 #include "guest/hypervisor.h"
-#include "guest/xml_edit.h"
+#include "guest/vm_definition.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
@@ -299,7 +300,7 @@ static void plan_checks(struct add *add, const xmlNode *domain)
 	else if (strcmp(loader, "pygrub") == 0)
 		shell_add(&commands, "relevo_xen_check_pygrub");
 	xml_each (disk, devices, "disk") {
-		const char *file = xml_get(xml_child(disk, "source"), "file");
+		const char *file = vm_reference_of(disk).is_file ? vm_reference_of(disk).path : "";
 
 		needs_qemu |= xml_is(xml_child(disk, "driver"), "name", "qemu");
 		if (xml_is(disk, "device", "cdrom") && *file &&

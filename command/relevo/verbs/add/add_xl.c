@@ -15,10 +15,11 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "cli/xml_edit.h"
 #include "guest/guest_parts.h"
 #include "guest/hypervisor.h"
+#include "guest/vm_definition.h"
 #include "guest/xl_definition.h"
-#include "guest/xml_edit.h"
 #include "libvirt/virt_definition.h"
 #include "remote/plan.h"
 #include "remote/reply.h"
@@ -76,8 +77,7 @@ enum exit_code add_find_xl_file(const struct add *add)
 static bool has_disk(const xmlNode *devices, const char *path)
 {
 	xml_each (disk, devices, "disk") {
-		const xmlNode *source = xml_child(disk, "source");
-		const char *own = xml_get(source, *xml_get(source, "dev") ? "dev" : "file");
+		const char *own = vm_reference_of(disk).path;
 
 		if (strcmp(own, path) == 0 || file_is_same(own, path))
 			return true;
@@ -117,7 +117,7 @@ static void complete_nics(struct add *add, xmlNode *devices, const char *reply)
 
 		if (!*own && strcmp(script, "vif-bridge") != 0)
 			script = xml_get(xml_add(nic, "script", "path", script, NULL), "path");
-		if (xml_child(nic, "source"))
+		if (vm_reference_of(nic).source)
 			continue;
 		if (strstr(script, "bridge") || strstr(script, "openvswitch")) {
 			xml_add(nic, "source", "bridge", bridge, NULL);
@@ -169,15 +169,13 @@ static enum exit_code check_unmanaged(const struct add *add)
 
 	cib_each_of_agent (vm, xmlDocGetRootElement(guest->cib), guest_agents) {
 		const char *file = hypervisor_resource_file(vm), *id = xml_get(vm, "id");
-		size_t size;
-		const char *text = reply_part(
-			guest->reply[self < 0 ? 0 : self], arena_printf("other %s", file), &size);
+		const char *text = guest_resource_file(guest, self < 0 ? 0 : self, vm);
 		struct domain_xml domain;
 		char why[REASON_MAX];
 
 		if (file_is_same(file, add->xl.file) ||
-			(domain_definition_parse(text, size, cib_parameter(vm, "name"), id, &domain,
-				 why, sizeof(why)) == 0 &&
+			(domain_definition_parse(text, strlen(text), cib_parameter(vm, "name"), id,
+				 &domain, why, sizeof(why)) == 0 &&
 				strcmp(domain.name, add->xl.name) == 0))
 			return cli_error(0, "stop and delete that resource first",
 				"'%s' is the VM of the cluster resource '%s'", add->xl.name, id);

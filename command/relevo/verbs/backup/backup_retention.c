@@ -16,7 +16,6 @@
 
 #include "base/cleanup.h"
 #include "base/deadline.h"
-#include "base/process.h"
 #include "cli/arena.h"
 #include "cli/subcommand.h"
 #include "cli/words.h"
@@ -25,6 +24,7 @@
 #include "guest/storage_users.h"
 #include "storage/backup_files.h"
 #include "storage/backup_manifest.h"
+#include "storage/disk_openers.h"
 
 #define DIGITS       "[0-9][0-9]"
 #define TIME_PATTERN "-" DIGITS DIGITS DIGITS DIGITS "T" DIGITS DIGITS DIGITS "Z"
@@ -157,7 +157,26 @@ static const char *read_users(struct retention *retention)
 	retention->has_users = true;
 	if (users->cluster_error == -ETIMEDOUT)
 		return users->cluster_why;
-	return users->failure;
+	return users->hosts->places.failure;
+}
+
+static bool is_any_use(const struct storage_use *use, const void *data)
+{
+	(void)use;
+	(void)data;
+	return true;
+}
+
+/* Who uses a file of a backup, or NULL. A directory on NFS may be used from any host. */
+static const char *find_user(const struct storage_users *users, const char *path, bool is_image)
+{
+	const struct storage_use *use = storage_next_use(users->hosts, path, NULL);
+
+	if (!use)
+		use = storage_find_remote_use(users, path, false, is_any_use, NULL);
+	if (use)
+		return use->user->title;
+	return is_image ? disk_find_opener(path) : NULL;
 }
 
 /* Why a directory of this VM must not be deleted, or NULL. */
@@ -165,9 +184,8 @@ static const char *find_obstacle(struct retention *retention, const char *name, 
 	const struct backup_files *files)
 {
 	const char *directory = arena_printf("%s/%s", retention->series->target, name);
-	const struct storage_use *use;
 	struct words entries = { 0 };
-	char opener[256];
+	struct words paths = { 0 };
 	int r = list_directory(directory_fd, &entries);
 
 	if (r < 0)
@@ -178,18 +196,18 @@ static const char *find_obstacle(struct retention *retention, const char *name, 
 	if (read_users(retention))
 		return arena_printf(
 			"it is unknown whether a VM uses it: %s", read_users(retention));
-	use = storage_next_use(&retention->users, directory, NULL);
-	if (use)
-		return arena_printf("%s uses it", use->user->title);
-	for (int i = 0; i < entries.count; i++) {
-		const char *file = entries.word[i], *path = arena_printf("%s/%s", directory, file);
+	words_add(&paths, directory);
+	for (int i = 0; i < entries.count; i++)
+		words_add(&paths, arena_printf("%s/%s", directory, entries.word[i]));
+	storage_users_locate(&retention->users, &paths);
+	for (int i = 0; i < paths.count; i++) {
+		const char *file = i ? entries.word[i - 1] : "";
+		const char *user = find_user(
+			&retention->users, paths.word[i], words_contain(&files->images, file));
 
-		use = storage_next_use(&retention->users, path, NULL);
-		if (use)
-			return arena_printf("%s uses its file '%s'", use->user->title, file);
-		if (words_contain(&files->images, file) &&
-			opener_find(path, opener, sizeof(opener)))
-			return arena_printf("%s uses its file '%s'", opener, file);
+		if (user)
+			return arena_printf(
+				*file ? "%s uses its file '%s'" : "%s uses it%s", user, file);
 	}
 	return NULL;
 }

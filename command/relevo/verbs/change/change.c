@@ -24,7 +24,9 @@
 #include "cli/size_option.h"
 #include "cli/subcommand.h"
 #include "cli/words.h"
-#include "guest/drbd_edit.h"
+#include "cli/xml_edit.h"
+#include "guest/drbd/drbd_config.h"
+#include "guest/drbd/drbd_edit.h"
 #include "guest/guest.h"
 #include "guest/guest_check.h"
 #include "guest/guest_cpu.h"
@@ -34,7 +36,6 @@
 #include "guest/guest_steps.h"
 #include "guest/host_list.h"
 #include "guest/hypervisor.h"
-#include "guest/xml_edit.h"
 #include "ocf/param.h"
 #include "remote/operation.h"
 #include "remote/plan.h"
@@ -327,7 +328,7 @@ static void describe_guest(const struct guest *guest)
 
 	printf("%s %s%s", guest->name, *guest->on ? "runs on " : "does not run", guest->on);
 	for (int i = 0; i < guest->mirrors && !problem; i++) {
-		problem = guest_mirror_problem(guest, guest->mirror[i]);
+		problem = drbd_find_problem(guest->facts, guest->count, guest->mirror[i]);
 		if (problem)
 			printf("; its DRBD resource %s %s", guest->mirror[i], problem);
 	}
@@ -457,7 +458,7 @@ static enum exit_code change_guest(char *const operands[], const struct deadline
 	if (code == EXIT_OK && requests[0].kind != CHANGE_REPLICA)
 		code = drbd_check_not_moving(&change.guest);
 	change.plan = (struct plan){
-		.subject = operands[0],
+		.subject = change.guest.id,
 		.self = change.guest.self,
 		.hosts = change.guest.all,
 	};

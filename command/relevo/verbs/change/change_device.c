@@ -17,16 +17,16 @@
 #include "cli/format.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "cli/xml_edit.h"
 #include "guest/guest.h"
 #include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_xml.h"
 #include "guest/hypervisor.h"
-#include "guest/xml_edit.h"
+#include "guest/vm_definition.h"
 #include "remote/plan.h"
 #include "remote/reply.h"
 #include "remote/shell.h"
-#include "storage/guest_users.h"
 #include "storage/storage.h"
 #include "verbs/change/change_context.h"
 #include "verbs/change/guest_pci.h"
@@ -119,7 +119,7 @@ static void plan_hotplug(
 {
 	const struct guest *guest = &change->guest;
 	bool is_nic = xml_named(element, "interface");
-	const xmlNode *part = xml_child(element, is_nic ? "mac" : "source");
+	const xmlNode *part = is_nic ? xml_child(element, "mac") : vm_reference_of(element).source;
 	const char *attribute = is_nic ? "address" : *xml_get(part, "file") ? "file" : "dev";
 	const char *name = arena_printf("%s", xml_get(part, attribute)),
 		   *mark = format_attribute(attribute, name);
@@ -173,7 +173,7 @@ static xmlNode *find_unplugged_nic(
 	const xmlNode *devices = xml_child(xmlDocGetRootElement(definition), "devices");
 	xmlNode *nic = running ? xml_child(devices, "interface") : NULL;
 
-	while (nic && !(xml_is(xml_child(nic, "source"), "bridge", bridge) &&
+	while (nic && !(strcmp(vm_reference_of(nic).bridge, bridge) == 0 &&
 			      *xml_get(xml_child(nic, "mac"), "address") &&
 			      !find_nic(running, xml_get(xml_child(nic, "mac"), "address"))))
 		nic = xml_next(nic, "interface");
@@ -280,7 +280,7 @@ static xmlNode *copy_disk(
 	xmlSetProp(xml_child(disk, "target"), TEXT("dev"), TEXT(name));
 	if (is_xen(definition)) /* the only bus that it hot-plugs */
 		xml_set(xml_child(disk, "target"), "bus", hypervisor_xen.disk_bus);
-	part = xml_child(disk, "source");
+	part = vm_reference_of(disk).source;
 	xmlSetProp(part, TEXT(*xml_get(part, "file") ? "file" : "dev"), TEXT(path));
 	xmlAddNextSibling(model, disk);
 	xmlAddNextSibling(model, xmlNewText(TEXT("\n    ")));
@@ -309,13 +309,10 @@ static enum exit_code set_serial(xmlNode *disk, const xmlNode *plugged)
 /* "vdb:SERIAL", because a later disk may have the same name and path; or else "vdb:PATH". */
 static const char *identify_disk(const xmlNode *disk)
 {
-	const char *name = xml_get(xml_child(disk, "target"), "dev");
-	const char *serial = xml_text(xml_child(disk, "serial"));
-	const xmlNode *source = xml_child(disk, "source");
+	struct vm_reference reference = vm_reference_of(disk);
 
-	if (*serial)
-		return arena_printf("%s:%s", name, serial);
-	return arena_printf("%s:%s%s", name, xml_get(source, "file"), xml_get(source, "dev"));
+	return arena_printf(
+		"%s:%s", reference.target, *reference.serial ? reference.serial : reference.path);
 }
 
 /* The name of the disk that an interrupted run has added completely, or NULL. */
@@ -408,7 +405,7 @@ static enum exit_code remove_disk(struct change *change, const struct change_req
 	const struct guest_disk *disk = guest_find_disk(guest, request->disk);
 	const struct storage_kind *kind =
 		disk ? storage_of_disk(disk) : storage_of_leftover(guest, request->disk);
-	const char *disk_user = guest_find_disk_user(guest, disk);
+	const struct removal_proof *proof;
 	xmlNode *element = guest_disk_element(definition, request->disk, NULL), *plugged;
 	bool is_deleted = false;
 	char size[24];
@@ -426,14 +423,13 @@ static enum exit_code remove_disk(struct change *change, const struct change_req
 		return cli_error(0,
 			"the disk must be on DRBD, on a shared volume or in a file, and not be the first",
 			"'%s' has no disk '%s' that relevo removes", guest->name, request->disk);
-	if (disk_user)
-		return cli_error(0, NULL, "'%s' uses a disk of '%s', too", disk_user, guest->name);
-	if (guest_check_indirect_users(guest, disk, false) != EXIT_OK)
+	proof = storage_prove_removal(NULL, guest, disk, false);
+	if (!proof)
 		return EXIT_REFUSED;
 	plugged = running && disk ? guest_disk_element(running, NULL, disk->path) : NULL;
 	if (plugged && plan_unplug_disk(change, plugged) != EXIT_OK)
 		return EXIT_REFUSED;
-	if (kind && kind->remove_disk(change_disks(change), request->disk, &is_deleted) != EXIT_OK)
+	if (storage_remove_disk(change_disks(change), proof, request->disk, &is_deleted) != EXIT_OK)
 		return EXIT_REFUSED;
 	require_confirmation(change, request->disk);
 	if (!disk) {

@@ -14,11 +14,11 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
+#include "cli/xml_edit.h"
 #include "cluster/constraints.h"
 #include "cluster/scheduler.h"
 #include "guest/cib_entries.h"
 #include "guest/host_list.h"
-#include "guest/xml_edit.h"
 
 #define SCHEDULER_MS 60000
 

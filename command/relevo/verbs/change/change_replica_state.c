@@ -14,7 +14,7 @@
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cluster/node_status.h"
-#include "guest/drbd_config.h"
+#include "guest/drbd/drbd_config.h"
 #include "guest/guest_parts.h"
 #include "guest/host_list.h"
 #include "remote/host_facts.h"
@@ -269,7 +269,6 @@ enum exit_code replica_move_read(struct replica_move *ret, const struct guest *g
 
 void replica_move_free(struct replica_move *move)
 {
-	host_facts_free(move->guest.facts, move->guest.count);
 	for (int i = 0; i < move->guest.queried; i++)
 		free(move->guest.reply[i]);
 }

@@ -8,7 +8,7 @@
 
 #include "base/xml.h"
 #include "cli/arena.h"
-#include "guest/xml_edit.h"
+#include "cli/xml_edit.h"
 
 #define FIRST_FREE_SLOT 3 /* i440fx has its chipset and the video card before it */
 #define SLOTS           32

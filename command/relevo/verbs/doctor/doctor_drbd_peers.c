@@ -14,10 +14,10 @@
 #include "base/xml.h"
 #include "cli/arena.h"
 #include "cli/words.h"
+#include "cli/xml_edit.h"
 #include "drbd/cib_nodes.h"
 #include "drbd/fence_view.h"
-#include "guest/drbd_edit.h"
-#include "guest/xml_edit.h"
+#include "guest/drbd/drbd_edit.h"
 #include "verbs/doctor/doctor_facts.h"
 
 /* The names in "on a b { ... }". */

@@ -29,7 +29,7 @@
 #include "cli/words.h"
 #include "cluster/constraints.h"
 #include "drbd/drbd.h"
-#include "guest/drbd_config.h"
+#include "guest/drbd/drbd_config.h"
 #include "guest/hypervisor_uri.h"
 #include "guest/vm_definition.h"
 #include "guest/xl_config.h"

@@ -21,7 +21,7 @@
 #include "cluster/allow_list.h"
 #include "cluster/local_firmware.h"
 #include "drbd/drbd.h"
-#include "guest/drbd_config.h"
+#include "guest/drbd/drbd_config.h"
 #include "guest/vm_definition.h"
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"

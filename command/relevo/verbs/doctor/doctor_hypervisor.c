@@ -39,7 +39,6 @@ bool doctor_gather_hypervisor(struct doctor_facts *facts, const struct deadline 
 	file = reply_part(reply, "xendomains", &size);
 	if (host.is_xen && size)
 		facts->xendomains_file = arena_printf("%.*s", (int)strcspn(file, "\n"), file);
-	host_facts_free(&host, 1);
 	return true;
 }
 

@@ -21,7 +21,7 @@
 #include "cluster/node_status.h"
 #include "cluster/replica_state.h"
 #include "drbd/drbd.h"
-#include "guest/drbd_config.h"
+#include "guest/drbd/drbd_config.h"
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
 

@@ -26,6 +26,7 @@
 #include "cli/words.h"
 #include "cluster/allow_list.h"
 #include "cluster/capacity.h"
+#include "cluster/cib_draft.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/constraints.h"
@@ -212,21 +213,11 @@ static int write_constraints(const struct relocation *relocation,
 	void (*add)(const struct relocation *relocation, xmlNode *constraints),
 	char why[REASON_MAX])
 {
-	static const char *const argv[] = { "cibadmin", "--modify", "--allow-create", "--scope",
-		"constraints", "--xml-pipe", NULL };
 	struct deadline deadline = deadline_in(relocation->timeout_ms);
-	xmlDoc *document = xmlNewDoc((const xmlChar *)"1.0");
-	xmlNode *root = xmlNewNode(NULL, (const xmlChar *)"constraints");
-	xmlChar *text;
-	int r;
+	struct cib_draft draft = draft_begin(NULL);
 
-	xmlDocSetRootElement(document, root);
-	add(relocation, root);
-	xmlDocDumpMemory(document, &text, &(int){ 0 });
-	r = root->children ? cluster_run_cibadmin((const char *)text, argv, &deadline, why) : 0;
-	xmlFree(text);
-	xmlFreeDoc(document);
-	return r;
+	add(relocation, draft_section(draft.cib, "constraints"));
+	return draft_commit(&draft, &deadline, why);
 }
 
 static int remove_constraints(struct relocation *relocation)

@@ -701,7 +701,6 @@ static enum exit_code run_join(char *const operands[], const struct deadline *de
 	join_remove_typed_passwords();
 	for (int i = 0; i < join.count; i++)
 		free(join.host[i].reply);
-	survey_free(&survey);
 	xmlFreeDoc(join.future);
 	xmlFreeDoc(join.cib);
 	xmlFreeDoc(join.monitor);

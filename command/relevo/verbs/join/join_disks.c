@@ -23,9 +23,9 @@
 #include "cli/message.h"
 #include "cli/words.h"
 #include "drbd/drbd.h"
-#include "guest/drbd_config.h"
-#include "guest/drbd_create.h"
-#include "guest/drbd_edit.h"
+#include "guest/drbd/drbd_config.h"
+#include "guest/drbd/drbd_create.h"
+#include "guest/drbd/drbd_edit.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
 #include "remote/reply.h"
@@ -431,7 +431,6 @@ enum exit_code join_check_disks(struct join *join)
 	if (code == EXIT_OK)
 		code = check_mirrors(join,
 			storage.facts[0].drbd ? xmlDocGetRootElement(storage.facts[0].drbd) : NULL);
-	host_facts_free(storage.facts, 2);
 	return code;
 }
 

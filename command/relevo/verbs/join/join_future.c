@@ -19,11 +19,6 @@
 
 #define SCHEDULER_MS 120000
 
-void join_merge(xmlNode *target, const xmlNode *update)
-{
-	draft_merge(target, update);
-}
-
 xmlNode *join_section(xmlDoc *cib, const char *name)
 {
 	return draft_section(xmlDocGetRootElement(cib), name);

@@ -9,9 +9,6 @@
 #include "remote/plan.h"
 #include "verbs/join/join_context.h"
 
-/* Merges as cibadmin --modify --allow-create does. */
-void join_merge(xmlNode *target, const xmlNode *update);
-
 /* Sets join->future: the CIB, in which the new nodes are present and off. */
 void join_begin_future(struct join *join);
 

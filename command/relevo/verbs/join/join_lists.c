@@ -24,9 +24,9 @@
 #include "guest/guest_groups.h"
 #include "guest/host_list.h"
 #include "guest/host_vacancy.h"
+#include "guest/vm_needs.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
-#include "storage/vm_needs.h"
 #include "verbs/join/join_future.h"
 #include "verbs/join/join_hold.h"
 

@@ -15,7 +15,7 @@
 #include "cluster/cib_draft.h"
 #include "cluster/constraints.h"
 #include "cluster/memory_use.h"
-#include "storage/vm_needs.h"
+#include "guest/vm_needs.h"
 #include "verbs/join/join_future.h"
 #include "verbs/join/join_roles.h"
 #include "verbs/join/join_zone.h"

@@ -15,7 +15,9 @@
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/words.h"
+#include "cli/xml_edit.h"
 #include "cluster/allow_list.h"
+#include "cluster/cib_draft.h"
 #include "cluster/constraints.h"
 #include "cluster/memory_use.h"
 #include "guest/guest_groups.h"
@@ -23,7 +25,6 @@
 #include "guest/host_vacancy.h"
 #include "guest/hypervisor.h"
 #include "guest/vm_needs.h"
-#include "guest/xml_edit.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
@@ -69,7 +70,7 @@ static const char *extend_list(xmlDoc *trial, const xmlNode *list, const xmlNode
 			"node", host, "score", "0", NULL);
 	xml_each (constraint, constraints, NULL)
 		text = arena_printf("%s%s", text, xml_dump(constraint, false));
-	join_merge(xmlDocGetRootElement(trial), xmlDocGetRootElement(update));
+	draft_merge(xmlDocGetRootElement(trial), xmlDocGetRootElement(update));
 	xmlFreeDoc(update);
 	return text;
 }

@@ -10,14 +10,14 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
+#include "cli/xml_edit.h"
 #include "cluster/constraints.h"
 #include "cluster/node_status.h"
-#include "guest/drbd_edit.h"
+#include "guest/drbd/drbd_edit.h"
 #include "guest/guest_groups.h"
 #include "guest/host_list.h"
 #include "guest/hypervisor.h"
 #include "guest/vm_needs.h"
-#include "guest/xml_edit.h"
 #include "remote/reply.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
@@ -186,12 +186,6 @@ enum exit_code survey_read(struct survey *ret, const struct join *join)
 		ret->node[i].is_vm_host = is_vm_host(join, ret, &ret->node[i], lasting);
 	xmlFreeDoc(lasting);
 	return code;
-}
-
-void survey_free(struct survey *survey)
-{
-	for (int i = 0; i < survey->count; i++)
-		host_facts_free(&survey->node[i].facts, 1);
 }
 
 const struct survey_node *survey_find(const struct survey *survey, const char *name)

@@ -30,7 +30,6 @@ struct survey {
 
 /* Queries all nodes of join->future that are online or joining. Only named hosts have to answer. */
 enum exit_code survey_read(struct survey *ret, const struct join *join);
-void survey_free(struct survey *survey);
 
 /* NULL for a remote node. */
 const struct survey_node *survey_find(const struct survey *survey, const char *name);

@@ -12,9 +12,9 @@
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/words.h"
+#include "cli/xml_edit.h"
 #include "cluster/constraints.h"
 #include "guest/host_list.h"
-#include "guest/xml_edit.h"
 #include "verbs/join/join_future.h"
 #include "verbs/join/join_lists.h"
 

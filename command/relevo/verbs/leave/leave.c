@@ -36,10 +36,11 @@
 #include "cluster/replica_state.h"
 #include "cluster/scheduler.h"
 #include "cluster/watchdog_state.h"
-#include "guest/drbd_edit.h"
+#include "guest/drbd/drbd_edit.h"
 #include "guest/host_list.h"
+#include "health/preflight.h"
+#include "health/preflight_live.h"
 #include "ocf/param.h"
-#include "relocate/health_checks.h"
 #include "relocate/service_moves.h"
 #include "remote/cib_remove.h"
 #include "remote/host_facts.h"
@@ -367,7 +368,6 @@ static enum exit_code check_mirrors(struct leave *leave)
 		if (code == EXIT_OK && leave->shared[i].names.count)
 			code = check_uptodate(leave, i);
 	}
-	host_facts_free(facts, leave->count);
 	return code;
 }
 
@@ -385,7 +385,7 @@ static enum exit_code check_drain(const struct leave *leave)
 /* Refuses if the remaining hosts would lose a service, their quorum, or data. */
 static enum exit_code check_cluster(struct leave *leave, const struct deadline *deadline)
 {
-	struct health_problems problems = { .count = 0 };
+	struct preflight preflight = { 0 };
 	struct node_status node = status_find_node(monitor_status(leave->monitor), leave->name);
 
 	if (leave->is_qnetd)
@@ -401,10 +401,10 @@ static enum exit_code check_cluster(struct leave *leave, const struct deadline *
 	if (check_drain(leave) != EXIT_OK)
 		return EXIT_REFUSED;
 	if (leave->online)
-		health_check_quorum(leave->cib, (const char *[]){ leave->name, NULL },
-			cli_options.timeout, &problems);
-	if (problems.count)
-		return health_refuse(&problems);
+		preflight_query_quorum(
+			leave->cib, (const char *[]){ leave->name, NULL }, &preflight);
+	if (preflight_conclude(&preflight, stdout) != EXIT_OK)
+		return EXIT_REFUSED;
 	if (leave_check_lists(leave->cib, leave->name) != EXIT_OK)
 		return EXIT_REFUSED;
 	return check_services(leave, deadline);

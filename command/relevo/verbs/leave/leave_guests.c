@@ -11,13 +11,13 @@
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/words.h"
+#include "cli/xml_edit.h"
 #include "cluster/allow_list.h"
 #include "cluster/capacity.h"
 #include "cluster/constraints.h"
 #include "cluster/drain_state.h"
 #include "guest/host_list.h"
 #include "guest/host_vacancy.h"
-#include "guest/xml_edit.h"
 
 /* Counts the hosts of an allow list that have this name, or those that have another. */
 static int count_entries(const xmlNode *list, const char *host, bool is_named)

@@ -12,7 +12,7 @@
 #include "cluster/cluster_state.h"
 #include "cluster/resource_status.h"
 #include "drbd/drbd.h"
-#include "guest/drbd_config.h"
+#include "guest/drbd/drbd_config.h"
 #include "remote/host_facts.h"
 #include "remote/plan_cluster.h"
 #include "storage/replica_hosts.h"

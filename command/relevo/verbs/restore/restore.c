@@ -342,10 +342,10 @@ static enum exit_code write_guest(struct restore *restore)
 }
 
 /* Keeps relevo change, remove and snapshot out until this process ends. It needs no ssh. */
-static enum exit_code lock_guest(const struct restore *restore)
+static enum exit_code lock_guest(struct restore *restore)
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
-	char self[CLUSTER_NAME_MAX];
+	char *self = restore->self;
 
 	if (!restore->is_clustered)
 		return EXIT_OK;

@@ -135,8 +135,7 @@ enum exit_code restore_verify_backup(const struct restore *restore)
 		return cli_error(0, "use another backup", "the backup '%s' is damaged: %s",
 			restore->directory, why);
 	if (restic_options.repository && restore_restic_verify(&restore->guest, why) < 0)
-		return cli_error(0,
-			"restic check --read-data finds damage, and --id=ID chooses another backup",
+		return cli_error(0, restore_restic_hint(),
 			"cannot read the backup of '%s' to its end: %s", restore->guest.name, why);
 	return EXIT_OK;
 }

@@ -8,6 +8,7 @@
 #include <stddef.h>
 
 #include "cli/words.h"
+#include "cluster/cluster_tools.h"
 #include "guest/guest_xml.h"
 #include "guest/hypervisor.h"
 #include "guest/storage_users.h"
@@ -32,13 +33,15 @@ struct restore {
 	bool is_copy;                        /* it will exist next to the original VM */
 	bool is_clustered;                   /* a cluster resource runs it */
 	const char *resource;
+	char self[CLUSTER_NAME_MAX]; /* this host's name in the cluster, once the resource is locked
+				      */
 	struct disk_rewrite rewrite; /* of that resource */
 	bool may_stop;               /* a VM that the cluster runs is no reason to refuse */
 	bool must_stop;              /* it does or would, so its disks cannot be opened yet */
 	bool runs;                   /* it is active on some node */
 	bool is_held;                /* by volume_hold.h */
 	bool is_created;            /* this command has added it to the cluster, with empty disks */
-	bool may_fill;              /* an interrupted one has done that */
+	bool may_fill;              /* an interrupted restore has added it in that way */
 	const char *firmware_store; /* of that resource, or "" */
 	bool warned;                /* the warning about its unknown state was printed */
 };

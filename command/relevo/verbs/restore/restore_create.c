@@ -20,6 +20,8 @@
 #include "cli/subcommand.h"
 #include "guest/guest.h"
 #include "guest/image.h"
+#include "guest/storage_users.h"
+#include "remote/disk_places.h"
 #include "storage/backup_files.h"
 #include "storage/backup_manifest.h"
 
@@ -54,6 +56,41 @@ static struct backup_manifest read_manifest(const struct restore *restore)
 	return manifest;
 }
 
+/* The directory of the VM's first disk, if all its disks were files whose directories this host
+ * has. */
+static const char *find_old_directory(const struct restore *restore)
+{
+	const char *directory = NULL;
+
+	for (int i = restore->requested.count - 1; i >= 0; i--) {
+		const char *path = restore->requested.disks[i].place;
+
+		if (*path != '/' || strncmp(path, "/dev/", strlen("/dev/")) == 0)
+			return NULL;
+		directory = arena_printf("%.*s", (int)(strrchr(path, '/') - path), path);
+		if (access(directory, F_OK) < 0)
+			return NULL;
+	}
+	return directory;
+}
+
+static bool is_shared_directory(const struct restore *restore, const char *directory)
+{
+	storage_users_locate(&restore->users, &(struct words){ .word = &directory, .count = 1 });
+	return disk_place_of(&restore->users.hosts->places, directory)->is_shared;
+}
+
+/* relevo add would have to ask. A script that was written before it did gets the VM as it did then.
+ */
+static bool stays_outside_cluster(const struct restore *restore)
+{
+	if (role_options.yes || isatty(STDIN_FILENO) || !find_old_directory(restore))
+		return false;
+	cli_report(restore->guest.name,
+		"is restored outside the cluster, because there is no terminal to ask (--yes adds it to the cluster)");
+	return true;
+}
+
 /* Older backups do not say whether the VM was in a cluster, but a disk on DRBD does. */
 bool restore_create_is_needed(const struct restore *restore)
 {
@@ -73,7 +110,8 @@ bool restore_create_is_needed(const struct restore *restore)
 		return true;
 	return !restore->present && (restore_create_has_options() || is_on_drbd ||
 					    (read_manifest(restore).is_clustered &&
-						    !(restore->replace && has_old_disk)));
+						    !(restore->replace && has_old_disk) &&
+						    !stays_outside_cluster(restore)));
 }
 
 /* relevo add looks for these beside the definition. Returns 0 or -errno. */
@@ -157,6 +195,7 @@ enum exit_code restore_create_guest(const struct restore *restore)
 		   *directory = arena_printf(RESTORE_WORKSPACE "%s", name);
 	const char *file = arena_printf("%s/guest.xml", directory);
 	const char *address = read_manifest(restore).address;
+	const char *old_directory = find_old_directory(restore);
 	struct words *argv = words_split("relevo add --no-start");
 	enum exit_code code;
 
@@ -168,6 +207,9 @@ enum exit_code restore_create_guest(const struct restore *restore)
 	for (const struct param *row = rows; row->name; row++)
 		if (*row->str)
 			words_add(argv, arena_printf("--%s=%s", row->name, *row->str));
+	if (old_directory && !create_options.folder && !create_options.group &&
+		is_shared_directory(restore, old_directory))
+		words_add(argv, arena_printf("--folder=%s", old_directory));
 	if (address && !create_options.address) {
 		cli_report(name, "had the address %s (--address records another)", address);
 		words_add(argv, arena_printf("--address=%s", address));

@@ -76,7 +76,7 @@ static bool is_renumbered(const struct restore *restore, const struct storage_us
 
 	if (strcmp(old->target, restore->guest.disks[0].name) != 0)
 		return false;
-	while ((use = storage_next_use(&restore->users, old->path, use)))
+	while ((use = storage_next_use(restore->users.hosts, old->path, use)))
 		if (*use->user->name && !restore_is_this_guest(restore, use->user))
 			return true;
 	return false;

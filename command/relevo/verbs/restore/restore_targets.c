@@ -12,13 +12,15 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
-#include "base/process.h"
+#include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/words.h"
+#include "cluster/allow_list.h"
 #include "guest/image.h"
 #include "guest/storage_users.h"
 #include "storage/backup_files.h"
-#include "storage/xen_backend.h"
+#include "storage/disk_openers.h"
+#include "storage/storage_access.h"
 #include "verbs/restore/restore_match.h"
 
 /* Linux's devices.txt */
@@ -158,6 +160,46 @@ static bool is_file_of_backup(const char *path)
 	return *files.uuid && files.has_sums && words_contain(&files.names, name);
 }
 
+static const xmlNode *find_resource(const struct restore *restore)
+{
+	return restore->is_clustered ? cib_find_primitive(restore->users.cib, restore->resource)
+				     : NULL;
+}
+
+/* A write that storage_find_remote_use() asks about. `disk` is NULL for firmware. */
+struct target {
+	const struct restore *restore;
+	const struct guest_xml_disk *disk;
+};
+
+static bool is_obstacle_elsewhere(const struct storage_use *use, const void *data)
+{
+	const struct target *target = data;
+	const struct restore *restore = target->restore;
+	const struct storage_user *user = use->user;
+
+	if (restore_is_this_guest(restore, user) ||
+		(*user->resource && strcmp(user->resource, restore->resource) == 0))
+		return false;
+	/* Each host has its own volumes below DRBD. Those of this host were checked. */
+	if (user->source == STORAGE_BY_DRBD && strncmp(use->path, "/dev/", strlen("/dev/")) == 0)
+		return false;
+	return !target->disk || !may_ignore_user(restore, use, target->disk);
+}
+
+/* The disks of a VM with failover are the same on its other hosts, whatever they are on. */
+static const struct storage_use *find_use_elsewhere(
+	const struct restore *restore, const char *path, const struct guest_xml_disk *disk)
+{
+	const xmlNode *vm = find_resource(restore);
+	bool is_shared = vm && disk && is_present_disk(restore, disk) && !allow_list_local_host(vm);
+
+	if (!is_shared && access(path, F_OK) < 0)
+		return NULL;
+	return storage_find_remote_use(&restore->users, path, is_shared, is_obstacle_elsewhere,
+		&(struct target){ restore, disk });
+}
+
 static enum exit_code check_unused(const struct restore *restore, const char *what,
 	const char *path, enum storage_role role, const struct guest_xml_disk *disk)
 {
@@ -167,11 +209,15 @@ static enum exit_code check_unused(const struct restore *restore, const char *wh
 
 	if (!*path)
 		return EXIT_OK;
-	while ((use = storage_next_use(&restore->users, path, use)))
+	while ((use = storage_next_use(restore->users.hosts, path, use)))
 		if (!is_allowed(restore, use, role, disk))
 			return cli_error(0, hint, "cannot restore %s to '%s': %s uses '%s'%s%s",
 				what, path, use->user->title, use->path,
 				*use->target ? " for its disk " : "", use->target);
+	use = find_use_elsewhere(restore, path, disk);
+	if (use)
+		return cli_error(0, hint, "cannot restore %s to '%s': %s on '%s' uses '%s'", what,
+			path, use->user->title, use->user->host->places.host, use->path);
 	if (is_file_of_backup(path))
 		return cli_error(
 			0, hint, "cannot restore %s to '%s': it is part of a backup", what, path);
@@ -180,7 +226,7 @@ static enum exit_code check_unused(const struct restore *restore, const char *wh
 
 static const struct storage_user *find_unknown_guest(const struct storage_users *users)
 {
-	const struct storage_user *user = users->first;
+	const struct storage_user *user = users->hosts->first;
 
 	while (user && !(*user->name && !user->has_definition))
 		user = user->next;
@@ -192,8 +238,9 @@ static const char *find_doubt_about_own(const struct restore *restore,
 	const struct guest_xml_disk *disk, const struct storage_use *own)
 {
 	bool is_same = is_chosen(restore, disk) || restore_is_same_disk(restore, disk->name, own);
+	bool is_renamed = strcmp(restore->present->name, restore->requested.name) != 0;
 
-	if ((is_same && !has_other_uuid(restore)) || restore->is_created ||
+	if ((is_same && !has_other_uuid(restore) && !is_renamed) || restore->is_created ||
 		(restore->may_fill && !has_other_uuid(restore) &&
 			words_contain(&restore->rewrite.incomplete, own->target)) ||
 		backup_disk_is_empty(disk->place, disk->format))
@@ -202,6 +249,11 @@ static const char *find_doubt_about_own(const struct restore *restore,
 		return arena_printf(
 			"%s has the UUID %s, the backup has %s, and the disk is not known to be empty",
 			own->user->title, own->user->uuid, restore->guest.uuid);
+	/* Two VMs that were imported from one file have the same UUID. */
+	if (is_renamed)
+		return arena_printf(
+			"the backup is of '%s', and the disk is that of '%s', which has the same UUID",
+			restore->requested.name, restore->present->name);
 	return "it may be another disk than the one in the backup, and is not known to be empty";
 }
 
@@ -215,8 +267,9 @@ static const char *find_doubt(
 
 	if (own)
 		return find_doubt_about_own(restore, disk, own);
-	if (restore->users.failure)
-		return arena_printf("it is unknown who uses it: %s", restore->users.failure);
+	if (restore->users.hosts->places.failure)
+		return arena_printf(
+			"it is unknown who uses it: %s", restore->users.hosts->places.failure);
 	if (restore->has_disk_directory)
 		return NULL;
 	if (present && present->has_definition)
@@ -245,20 +298,24 @@ static enum exit_code refuse_unread(
 static enum exit_code check_disk(const struct restore *restore, const struct guest_xml_disk *disk)
 {
 	const char *what = arena_printf("disk '%s'", disk->name), *doubt;
-	const char *xen_user;
-	char opener[256];
+	const char *opener,
+		*obstacle = find_resource(restore) && is_present_disk(restore, disk)
+				    ? storage_access_check_writer(
+					      find_resource(restore), restore->self, disk->place)
+				    : NULL;
 	struct stat info;
 	bool exists =
 		stat(disk->place, &info) == 0 && (S_ISREG(info.st_mode) || S_ISBLK(info.st_mode));
 	bool must_be_closed = exists && !(restore->must_stop && is_present_disk(restore, disk));
 
-	if (must_be_closed && opener_find(disk->place, opener, sizeof(opener)))
-		return cli_error(0, NULL, "cannot restore %s to '%s': %s uses it", what,
-			disk->place, opener);
-	xen_user = must_be_closed ? xen_backend_find_user(disk->place) : NULL;
-	if (xen_user)
-		return cli_error(0, "xl list shows its name",
-			"cannot restore %s to '%s': %s uses it", what, disk->place, xen_user);
+	if (obstacle)
+		return cli_error(
+			0, NULL, "cannot restore %s to '%s': %s", what, disk->place, obstacle);
+	opener = must_be_closed ? disk_find_opener(disk->place) : NULL;
+	if (opener)
+		return cli_error(0,
+			strncmp(opener, "Xen", 3) == 0 ? "xl list shows its name" : NULL,
+			"cannot restore %s to '%s': %s uses it", what, disk->place, opener);
 	if (check_unused(restore, what, disk->place, STORAGE_DISK, disk) != EXIT_OK)
 		return EXIT_REFUSED;
 	if (!is_chosen(restore, disk) && is_unread(restore, disk))
@@ -281,7 +338,7 @@ static enum exit_code check_omitted_disks(const struct restore *restore)
 		const char *path = restore->omitted_paths.word[i];
 		const struct storage_use *use = NULL;
 
-		while (*path && (use = storage_next_use(&restore->users, path, use)))
+		while (*path && (use = storage_next_use(restore->users.hosts, path, use)))
 			if (!restore_is_this_guest(restore, use->user) && !use->shareable)
 				return cli_error(0, "restore another backup",
 					"the backup has no image of '%s', so the VM would write to '%s', which %s uses",
@@ -367,15 +424,20 @@ void restore_report_targets(const struct restore *restore)
 		if (strcmp(disk->place, restore->requested.disks[i].place) != 0)
 			cli_report(guest->name, "disk %s goes to '%s', where the VM has it now",
 				disk->name, disk->place);
-		if (restore->users.failure && !is_present_disk(restore, disk))
+		if (restore->users.hosts->places.failure && !is_present_disk(restore, disk))
 			cli_report(guest->name, "it is unknown who else uses '%s': %s", disk->place,
-				restore->users.failure);
+				restore->users.hosts->places.failure);
 		if (is_unread(restore, disk))
 			cli_report(guest->name,
 				"disk %s goes to '%s', which the cluster's definition does not use",
 				disk->name, disk->place);
 		report_size(restore, disk);
 	}
+	for (const struct storage_host *host = restore->users.hosts->next; host; host = host->next)
+		if (host->places.failure)
+			cli_report(guest->name,
+				"it is unknown whether a VM on '%s' uses the same disks: %s",
+				host->places.host, host->places.failure);
 	for (int i = 0; i < restore->omitted.count; i++)
 		cli_report(guest->name,
 			"the backup has no image of disk %s, which is left as it is",

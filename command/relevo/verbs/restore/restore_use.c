@@ -48,7 +48,7 @@ static void find_present(struct restore *restore)
 	int best = 0;
 
 	restore->present = NULL;
-	for (const struct storage_user *user = restore->users.first; user; user = user->next)
+	for (const struct storage_user *user = restore->users.hosts->first; user; user = user->next)
 		if (rank_user(restore, user) > best) {
 			best = rank_user(restore, user);
 			restore->present = user;
@@ -74,7 +74,7 @@ static bool is_cluster_host(const struct restore *restore)
 /* The VM may have been renamed, or added again with another UUID. */
 static bool has_namesake_resource(const struct restore *restore)
 {
-	for (const struct storage_user *user = restore->users.first; user; user = user->next)
+	for (const struct storage_user *user = restore->users.hosts->first; user; user = user->next)
 		if (user->source == STORAGE_BY_RESOURCE &&
 			(strcmp(user->name, restore->guest.name) == 0 ||
 				(*user->uuid && strcmp(user->uuid, restore->guest.uuid) == 0)))

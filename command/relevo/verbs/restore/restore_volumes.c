@@ -67,26 +67,18 @@ struct held_storage {
 	bool is_xen;
 };
 
-static enum exit_code read_resource(
-	const struct restore *restore, long timeout_ms, struct held_storage *ret)
+static struct held_storage read_resource(const struct restore *restore)
 {
-	struct deadline deadline = deadline_in(timeout_ms);
-	const xmlNode *primitive;
-	char why[REASON_MAX];
-	xmlDoc *cib;
+	const xmlNode *primitive = cib_find_primitive(restore->users.cib, restore->resource);
+	struct held_storage storage = {
+		.group = uses_devices(restore->present) ? cib_parameter(primitive, "volume_group")
+							: "",
+		.is_xen = hypervisor_of_uri(hypervisor_resource_uri(primitive)) == &hypervisor_xen,
+	};
 
-	if (cluster_read(CLUSTER_CIB, &deadline, &cib, why) < 0)
-		return cli_error(0, "wait until it answers", "cannot read resource '%s': %s",
-			restore->resource, why);
-	primitive = cib_find_primitive(xmlDocGetRootElement(cib), restore->resource);
-	if (primitive && uses_devices(restore->present))
-		ret->group = arena_printf("%s", cib_parameter(primitive, "volume_group"));
-	if (primitive && restore_list_own_disks(restore).count)
-		ret->replicas = hold_replicas_of(primitive);
-	ret->is_xen = primitive &&
-		      hypervisor_of_uri(hypervisor_resource_uri(primitive)) == &hypervisor_xen;
-	xmlFreeDoc(cib);
-	return EXIT_OK;
+	if (restore_list_own_disks(restore).count)
+		storage.replicas = hold_replicas_of(primitive);
+	return storage;
 }
 
 /*
@@ -123,7 +115,7 @@ static enum exit_code hold(
 
 enum exit_code restore_hold_volumes(struct restore *restore, long timeout_ms)
 {
-	struct held_storage storage = { .group = "" };
+	struct held_storage storage;
 	struct words places = { 0 };
 	enum exit_code code = EXIT_OK;
 
@@ -132,16 +124,15 @@ enum exit_code restore_hold_volumes(struct restore *restore, long timeout_ms)
 		code = check_target(restore, &restore->guest.disks[i]);
 	if (code != EXIT_OK || !restore->is_clustered)
 		return code;
-	code = read_resource(restore, timeout_ms, &storage);
+	storage = read_resource(restore);
 	for (int i = 0; i < restore->guest.count; i++)
 		words_add(&places, restore->guest.disks[i].place);
-	if (code == EXIT_OK && restore->must_stop)
+	if (restore->must_stop)
 		return restore->runs ? hold_replicas_check(&storage.replicas, &places) : EXIT_OK;
 	for (int i = 0; i < restore->guest.count; i++)
 		if (restore_find_disk_at(restore, restore->guest.disks[i].place))
 			device_writer_claim(restore->guest.disks[i].place);
-	if (code != EXIT_OK || (!disk_rewrite_needs_marks(&restore->rewrite) &&
-				       works_without_ban(storage, timeout_ms)))
-		return code;
+	if (!disk_rewrite_needs_marks(&restore->rewrite) && works_without_ban(storage, timeout_ms))
+		return EXIT_OK;
 	return hold(restore, &storage, timeout_ms);
 }

@@ -7,9 +7,9 @@
 #include <string.h>
 
 #include "base/xml.h"
+#include "cli/xml_edit.h"
 #include "guest/hypervisor.h"
 #include "guest/xen.h"
-#include "guest/xml_edit.h"
 
 enum exit_code restore_xen_check_stopped(
 	const struct restore *restore, const struct deadline *deadline)

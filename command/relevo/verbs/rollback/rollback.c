@@ -10,27 +10,26 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
-#include "base/process.h"
 #include "base/state.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/prompt.h"
 #include "cli/subcommand.h"
+#include "cli/xml_edit.h"
 #include "cluster/data_records.h"
 #include "cluster/node_status.h"
 #include "cluster/resource_status.h"
 #include "drbd/device_writer.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
-#include "guest/xml_edit.h"
 #include "relocate/disk_rewrite.h"
 #include "remote/plan_run.h"
 #include "remote/volume_hold.h"
 #include "storage/disk_copy.h"
+#include "storage/disk_openers.h"
 #include "storage/saved_memory.h"
 #include "storage/vm_snapshot.h"
-#include "storage/xen_backend.h"
 #include "verbs/rollback/rollback_definition.h"
 #include "verbs/subcommands.h"
 
@@ -203,12 +202,11 @@ static enum exit_code hold_disks(const struct guest *guest)
 /* O_EXCL fails for a mounted device, but QEMU and Xen do not open theirs exclusively. */
 static int open_device(const char *device)
 {
-	const char *user = xen_backend_find_user(device);
-	char opener[256];
+	const char *user = disk_find_opener(device);
 	int fd;
 
-	if (user || opener_find(device, opener, sizeof(opener))) {
-		cli_error(0, NULL, "cannot write '%s': %s uses it", device, user ? user : opener);
+	if (user) {
+		cli_error(0, NULL, "cannot write '%s': %s uses it", device, user);
 		return -1;
 	}
 	device_writer_claim(device);

@@ -10,11 +10,11 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
+#include "cli/xml_edit.h"
 #include "guest/guest_check.h"
 #include "guest/guest_memory.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_xml.h"
-#include "guest/xml_edit.h"
 #include "storage/vm_snapshot.h"
 
 #define KEEP_HINT "--keep-definition rolls back only the data"

@@ -16,7 +16,7 @@
 #include "cli/format.h"
 #include "cli/subcommand.h"
 #include "cluster/data_records.h"
-#include "guest/drbd_edit.h"
+#include "guest/drbd/drbd_edit.h"
 #include "guest/firmware_store.h"
 #include "guest/guest_firmware.h"
 #include "guest/guest_parts.h"

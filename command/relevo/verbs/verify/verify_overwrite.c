@@ -19,7 +19,7 @@
 #include "cli/words.h"
 #include "cluster/cluster_state.h"
 #include "drbd/drbd.h"
-#include "guest/drbd_config.h"
+#include "guest/drbd/drbd_config.h"
 #include "remote/plan.h"
 #include "remote/plan_cluster.h"
 #include "remote/plan_run.h"

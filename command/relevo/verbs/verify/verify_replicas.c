@@ -17,7 +17,7 @@
 #include "cli/words.h"
 #include "drbd/drbd.h"
 #include "drbd/replica_checksums.h"
-#include "guest/drbd_config.h"
+#include "guest/drbd/drbd_config.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "verbs/verify/verify_compare.h"

@@ -3,8 +3,8 @@
 #ifndef RELEVO_DRBD_TEMPLATE_H
 #define RELEVO_DRBD_TEMPLATE_H
 
+#include "guest/drbd/new_drbd.h"
 #include "guest/guest.h"
-#include "guest/new_drbd.h"
 
 #define DRBD_RESYNC_NAMES                                                                          \
 	"resync-rate c-plan-ahead c-delay-target c-fill-target c-min-rate c-max-rate"

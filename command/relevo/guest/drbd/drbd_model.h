@@ -5,8 +5,8 @@
 
 #include "cli/message.h"
 #include "cli/words.h"
+#include "guest/drbd/new_drbd.h"
 #include "guest/guest.h"
-#include "guest/new_drbd.h"
 
 /*
  * Sets the model, the addresses, the tiebreaker and the other hosts. Refuses if a host has no

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* drbd_edit: commands that change or remove a resource in the administrator's DRBD files. */
-#include "guest/drbd_edit.h"
+#include "guest/drbd/drbd_edit.h"
 
 #include <errno.h>
 #include <libxml/tree.h>
@@ -13,7 +13,7 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
-#include "guest/drbd_config.h"
+#include "guest/drbd/drbd_config.h"
 #include "guest/guest.h"
 #include "guest/guest_parts.h"
 #include "remote/operation.h"

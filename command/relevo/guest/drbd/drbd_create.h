@@ -6,8 +6,8 @@
 #include <stdbool.h>
 
 #include "cli/message.h"
+#include "guest/drbd/new_drbd.h"
 #include "guest/guest.h"
-#include "guest/new_drbd.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
 #include "remote/shell.h"

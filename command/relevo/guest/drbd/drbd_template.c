@@ -3,7 +3,7 @@
  * drbd_template: relevo decides how a resource is protected against a split brain. From the model
  * it takes only the options that tune the network and the disks, and that name no other resource.
  */
-#include "guest/drbd_template.h"
+#include "guest/drbd/drbd_template.h"
 
 #include <libxml/tree.h>
 #include <stdbool.h>
@@ -15,9 +15,9 @@
 #include "base/xml.h"
 #include "cli/arena.h"
 #include "cli/words.h"
-#include "guest/drbd_config.h"
+#include "guest/drbd/drbd_config.h"
+#include "guest/drbd/new_drbd.h"
 #include "guest/guest.h"
-#include "guest/new_drbd.h"
 #include "remote/host_facts.h"
 
 #define HANDLER "/usr/lib/drbd/mirror-fence-peer"

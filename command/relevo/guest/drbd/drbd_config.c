@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* drbd_config: finds resources, hosts and volumes in DRBD's configuration. */
-#include "guest/drbd_config.h"
+#include "guest/drbd/drbd_config.h"
 
 #include <libxml/tree.h>
 #include <limits.h>
@@ -12,8 +12,8 @@
 #include "base/xml.h"
 #include "base/xml_index.h"
 #include "cli/arena.h"
+#include "cli/xml_edit.h"
 #include "drbd/drbd.h"
-#include "guest/xml_edit.h"
 #include "remote/host_facts.h"
 #include "remote/volume.h"
 

@@ -1,18 +1,27 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* xen_backend: the kernel's blkback opens a disk without a process, and not exclusively. */
-#include "storage/xen_backend.h"
+/*
+ * disk_openers: /proc shows only this host's processes. Xen's blkback opens a disk without a
+ * process, and a QEMU on another host shows only by its locks.
+ */
+#include "storage/disk_openers.h"
 
 #include <glob.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/cleanup.h"
+#include "base/deadline.h"
 #include "base/file.h"
+#include "base/process.h"
 #include "cli/arena.h"
 #include "guest/storage_users.h"
+#include "remote/shell.h"
+#include "remote/ssh.h"
 
 /* The number of the domain and that of its disk follow. */
 #define BACKENDS "/sys/bus/xen-backend/devices/vbd-"
+
+#define LOCK_QUERY_MS 60000
 
 /* The device that a backend's file names as MAJOR:MINOR in hexadecimal, or NULL. */
 static const char *read_device(const char *file)
@@ -31,7 +40,7 @@ static const char *read_device(const char *file)
 	return directory ? arena_printf("/dev%s", strrchr(directory, '/')) : NULL;
 }
 
-const char *xen_backend_find_user(const char *path)
+static const char *find_xen_domain(const char *path)
 {
 	const char *user = NULL;
 	glob_t found = { 0 };
@@ -46,4 +55,23 @@ const char *xen_backend_find_user(const char *path)
 	}
 	globfree(&found);
 	return user;
+}
+
+const char *disk_find_opener(const char *path)
+{
+	struct deadline deadline = deadline_in(LOCK_QUERY_MS);
+	struct host_call call = { .host = storage_this_host(),
+		.commands = shell_command("relevo_check_unlocked %s", path) };
+	const char *domain = find_xen_domain(path);
+	char process[256];
+
+	if (opener_find(path, process, sizeof(process)))
+		return arena_printf("%s", process);
+	if (domain)
+		return domain;
+	host_call_all(storage_this_host(), &call, 1, &deadline);
+	free(call.text);
+	if (call.status < 0)
+		return arena_printf("its lock cannot be tested (%s), so perhaps a VM", call.why);
+	return call.status ? "a QEMU that has locked it, probably on another host," : NULL;
 }

@@ -2,7 +2,7 @@
 /*
  * drbd_model: an address is read from the configuration of its own host, where that is possible.
  */
-#include "guest/drbd_model.h"
+#include "guest/drbd/drbd_model.h"
 
 #include <libxml/tree.h>
 #include <netdb.h>
@@ -19,12 +19,12 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "cli/xml_edit.h"
 #include "cluster/node_status.h"
-#include "guest/drbd_config.h"
+#include "guest/drbd/drbd_config.h"
+#include "guest/drbd/new_drbd.h"
 #include "guest/guest.h"
 #include "guest/host_list.h"
-#include "guest/new_drbd.h"
-#include "guest/xml_edit.h"
 #include "net/prefix.h"
 #include "remote/host_facts.h"
 #include "remote/shell.h"
@@ -181,7 +181,6 @@ static void read_other_hosts(struct new_drbd *mirror, const struct guest *guest)
 	struct deadline deadline = deadline_in(QUERY_MS);
 
 	if (!mirror->previous) {
-		host_facts_free(facts, count);
 		count = 0;
 		cib_each_node (node, xmlDocGetRootElement(guest->cib)) {
 			const char *name = xml_get(node, "uname");

@@ -3,7 +3,7 @@
  * drbd_create: creates a DRBD resource on two hosts. Its metadata is on a small separate volume, so
  * it does not move when the disk grows.
  */
-#include "guest/drbd_create.h"
+#include "guest/drbd/drbd_create.h"
 
 #include <libxml/tree.h>
 #include <stdbool.h>
@@ -18,13 +18,13 @@
 #include "cli/format.h"
 #include "cli/message.h"
 #include "cli/words.h"
-#include "guest/drbd_config.h"
-#include "guest/drbd_model.h"
-#include "guest/drbd_template.h"
+#include "guest/drbd/drbd_config.h"
+#include "guest/drbd/drbd_model.h"
+#include "guest/drbd/drbd_template.h"
+#include "guest/drbd/new_drbd.h"
 #include "guest/guest.h"
 #include "guest/guest_groups.h"
 #include "guest/guest_parts.h"
-#include "guest/new_drbd.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
 #include "remote/shell.h"

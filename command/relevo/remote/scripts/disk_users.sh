@@ -1,0 +1,109 @@
+#!/bin/sh
+# SPDX-License-Identifier: GPL-2.0-or-later
+# Who uses the files and devices of a host. See guest/storage_users.h.
+
+# FILE...: these definitions, and those of all VMs that libvirt or xl knows.
+relevo_definition_facts() (
+	for file in "$@" /etc/libvirt/qemu/*.xml /etc/libvirt/libxl/*.xml; do
+		relevo_part other "$file"
+		[ ! -e "$file" ] || cat "$file" 2>/dev/null || relevo_part failure "'$file' cannot be read"
+	done
+	# A VM that runs need not be defined, or may have been given more disks since it was.
+	for file in /run/libvirt/libxl/*.xml /run/libvirt/qemu/*.xml; do
+		relevo_part domain "$file"
+		[ ! -e "$file" ] || sed -n '/^ *<domain /,/^ *<\/domain>/p' "$file" 2>/dev/null || :
+	done
+	relevo_xl_definitions
+)
+
+# FILE [OPTION...]: one configuration of DRBD. drbdadm may fail if the file does not exist.
+relevo_drbd_config() (
+	file=$1
+	shift
+	relevo_part drbd "$file"
+	config=$(drbdadm "$@" dump-xml 2>/dev/null) || { [ ! -e "$file" ] || relevo_part failure "drbdadm dump-xml fails for '$file'"; exit 0; }
+	printf '%s\n' "$config"
+	case $config in *'<host floating='*) relevo_part addresses && relevo_addresses ;; esac
+)
+
+# FILE...: DRBD's configuration, which may be in a variant such as drbd-84.conf, and these further ones.
+relevo_drbd_facts() (
+	command -v drbdadm >/dev/null || exit 0
+	relevo_part name
+	uname -n
+	for default in /etc/drbd*.conf; do :; done
+	relevo_drbd_config "$default"
+	for file; do
+		relevo_drbd_config "$file" -c "$file"
+	done
+)
+
+# Prints the number of each partition with that of its disk, and of each loop device with its file.
+relevo_list_containers() (
+	for device in /sys/dev/block/*; do
+		if [ -e "$device/partition" ]; then
+			read -r disk <"$device/../dev" && echo "b${device##*/} b$disk"
+		elif [ -e "$device/loop/backing_file" ]; then
+			IFS= read -r file <"$device/loop/backing_file" && printf 'b%s %s\n' "${device##*/}" "$file"
+		fi || :
+	done
+)
+
+# Reads lines with a number, a format, a pool or "/", and a volume or path, separated by tabs. Prints
+# the number with each layer of that disk.
+relevo_list_layers() (
+	tab=$(printf '\t')
+	while IFS=$tab read -r number format pool path; do
+		if [ "$format$pool" = raw/ ]; then
+			printf '%s %s\n' "$number" "$path"
+		elif [ -n "$path" ]; then
+			[ "$pool" = / ] || path=$(relevo_pool_path "$pool" "$path" </dev/null)
+			relevo_image_layers "$format" "$path" </dev/null | while IFS= read -r layer; do
+				printf '%s %s\n' "$number" "$layer"
+			done
+		fi
+	done
+)
+
+# PATH...: reads the input of relevo_list_layers, and prints where those layers and the paths lead.
+relevo_locate_disks() (
+	containers=$(relevo_list_containers)
+	layers=$(relevo_list_layers)
+	relevo_part containers
+	printf '%s\n' "$containers"
+	relevo_part layers
+	printf '%s\n' "$layers"
+	relevo_part shared
+	for path; do
+		case $path in /dev/*) continue ;; esac
+		[ -e "$path" ] && file=$path || file=${path%/*}/
+		[ "$(relevo_classify_file_system "$file" 2>/dev/null)" != shared ] || printf '%s\n' "$path"
+	done
+	set -f
+	IFS='
+'
+	for line in $containers $layers; do
+		case ${line#* } in /*) printf '%s\n' "${line#* }" ;; esac
+	done | {
+		# shellcheck disable=SC2046 # a word for each line
+		set -- "$@" $(sort -u)
+		[ $# -gt 0 ] || exit 0
+		relevo_part paths
+		printf '%s\n' "$@"
+		relevo_part real
+		realpath -m -- "$@" 2>/dev/null || :
+		relevo_part identities
+		stat -L -c '%A %t %T %d:%i %n' -- "$@" 2>/dev/null || :
+	}
+)
+
+# PATH...: fails if QEMU has locked one of the images, also from another host. Only a program that opens
+# the file for writing also learns of the VMs that use it as a backing file.
+relevo_check_unlocked() (
+	for path; do
+		[ -f "$path" ] || continue
+		case $(LC_ALL=C qemu-io -f raw -c quit "$(realpath -- "$path")" 2>&1 </dev/null) in
+		*'Failed to get '*' lock'*) relevo_fail "QEMU has locked '$path' (stop the VM or program that uses it, on whichever host)" ;;
+		esac
+	done
+)
