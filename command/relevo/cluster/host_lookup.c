@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* host_lookup: compares a typed name with the hosts' names, from the strictest rule to the loosest.
+ */
+#include "cluster/host_lookup.h"
+
+#include <string.h>
+
+#include "base/host_name.h"
+#include "cib/cib.h"
+#include "cli/message.h"
+
+#define NO_HOST       (-1)
+#define SEVERAL_HOSTS (-2)
+
+static bool is_exact(const char *host, const char *name)
+{
+	return strcmp(host, name) == 0;
+}
+
+/* The first number of an IPv4 address is no short name. */
+static bool is_same_without_domain(const char *host, const char *name)
+{
+	return host_name_matches(host, name) && host[strspn(host, "0123456789.")] &&
+	       name[strspn(name, "0123456789.")];
+}
+
+static int find_host(const struct words *hosts, const char *name)
+{
+	static bool (*const rules[])(const char *, const char *) = { is_exact, host_name_equal,
+		is_same_without_domain, NULL };
+	int found = NO_HOST;
+
+	for (int rule = 0; rules[rule] && found == NO_HOST; rule++)
+		for (int i = 0; i < hosts->count; i++)
+			if (rules[rule](hosts->word[i], name))
+				found = found == NO_HOST ? i : SEVERAL_HOSTS;
+	return found;
+}
+
+int host_lookup(const struct words *hosts, const char *name)
+{
+	int found = find_host(hosts, name);
+
+	return found < 0 ? -1 : found;
+}
+
+int host_require(const struct words *hosts, const char *name)
+{
+	int found = find_host(hosts, name);
+	char hint[NAME_LIST_MAX] = "";
+
+	if (found >= 0)
+		return found;
+	for (int i = 0; i < hosts->count; i++)
+		name_list_add(hint, "there are ", hosts->word[i]);
+	if (found == SEVERAL_HOSTS)
+		cli_error(0, hint, "'%s' can mean several nodes: give the full name", name);
+	else
+		cli_error(0, hint, "the cluster has no node '%s'", name);
+	return -1;
+}
+
+static struct words list_nodes(const struct cluster_state *cluster)
+{
+	struct words names = { 0 };
+
+	for (int i = 0; i < cluster->nodes; i++)
+		words_add(&names, cluster->node[i].name);
+	return names;
+}
+
+int host_lookup_node(const struct cluster_state *cluster, const char *name)
+{
+	struct words names = list_nodes(cluster);
+
+	return host_lookup(&names, name);
+}
+
+int host_require_node(const struct cluster_state *cluster, const char *name)
+{
+	struct words names = list_nodes(cluster);
+
+	return host_require(&names, name);
+}
+
+static const char *find_in_cib(
+	const xmlNode *cib, const char *name, int (*find)(const struct words *, const char *))
+{
+	struct words names = { 0 };
+	int found;
+
+	cib_each_node (node, cib)
+		words_add(&names, xml_get(node, "uname"));
+	found = find(&names, name);
+	return found < 0 ? NULL : names.word[found];
+}
+
+const char *host_lookup_in_cib(const xmlNode *cib, const char *name)
+{
+	return find_in_cib(cib, name, host_lookup);
+}
+
+const char *host_require_in_cib(const xmlNode *cib, const char *name)
+{
+	return find_in_cib(cib, name, host_require);
+}
