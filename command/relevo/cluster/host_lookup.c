@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/host_name.h"
+#include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/message.h"
 
