@@ -130,7 +130,9 @@ run_step() { # PATTERN
 	running "$NODE"
 	plan KVM-02
 	run -1 grep relevo_forget_cluster plan
-	refused "both have the host name 'kvm-02'" kvm-02.example.org
+	mv plan member
+	plan kvm-02.example.org
+	diff <(grep -v relevo.join member) <(grep -v relevo.join plan)
 	refused "both have the host name 'kvm-02'" 192.0.2.2
 }
 
@@ -250,7 +252,10 @@ set_level() { # TARGET-ATTRIBUTE DEVICES
 	: >volumes-kvm-02
 	stand_in lvs "cat $PWD/volumes-\$(uname -n)"
 	stand_in vgs 'echo "vg|$(uname -n)|107374182400|4194304"'
-	stand_in drbdadm 'case $1 in dstate) echo UpToDate/DUnknown ;; *) exec /usr/sbin/drbdadm "$@" ;; esac'
+	rm bin/drbdadm
+	stand_in drbdsetup '[ "$1" != events2 ] || { for i in $(seq 70); do
+		printf "exists %s\n" "resource name:web-$i role:Secondary suspended:no" "device name:web-$i volume:0 minor:$i disk:UpToDate"
+		done; echo exists -; }'
 	stand_in blockdev 'echo 8388608'
 	stand_in modinfo 'echo 8.4.11'
 	plan kvm-02
@@ -265,7 +270,7 @@ set_level() { # TARGET-ATTRIBUTE DEVICES
 	stand_in wipefs 'echo ext4'
 	refused "--overwrite=$PWD/data" kvm-02
 	plan kvm-02 --overwrite="$PWD/data"
-	sed -i s,UpToDate/,Outdated/, bin/drbdadm
+	sed -i s,UpToDate,Outdated, bin/drbdsetup
 	refused "drbdadm dstate web-1" kvm-02 --overwrite="$PWD/data"
 }
 
@@ -348,6 +353,13 @@ for finding in json.load(sys.stdin)["findings"]:
 	[ -z "$(findings lvm-filter)" ]
 	plan kvm-02
 	run -1 grep relevo_hide_drbd_from_lvm plan
+}
+
+@test "a new node is spelled as its host is called, and the fence devices find it" {
+	plan KVM-02 '--fence=KVM-01.example.org: fence_socket port=1; kvm-02.example.org: fence_socket port=2'
+	[[ $(planned_conf) == *$'name: kvm-02\n'* ]]
+	grep -q 'id="fence-kvm-01"' plan
+	grep -q 'id="fence-kvm-02"' plan
 }
 
 @test "a host that is named with its domain keeps it" {

@@ -51,7 +51,9 @@ setup() {
 	stand_in drbdadm 'case $1 in dstate) [ $HOST = h1 ] && echo UpToDate/DUnknown ;; *) exec /usr/sbin/drbdadm "$@" ;; esac'
 	stand_in blockdev 'echo 8388608'
 	stand_in modinfo 'echo 8.4.11'
-	for tool in fence_socket drbdsetup sync; do stand_in $tool :; done
+	stand_in drbdsetup '[ "$1 $HOST" != "events2 h1" ] ||
+		printf "exists %s\n" "resource name:r0 role:Secondary suspended:no" "device name:r0 volume:0 minor:1 disk:UpToDate" -'
+	for tool in fence_socket sync; do stand_in $tool :; done
 	RESOURCES='' CONSTRAINTS='' PROPERTIES=''
 }
 
@@ -137,7 +139,7 @@ apply() { # [COMMAND]
 		        hosts = re.findall(r"h\d", command)
 		    if command.startswith(sys.argv[1]):
 		        break
-		    if re.match("cibadmin --modify|echo 'warning|echo warning|relevo_(send_files|install_files|admit_host|cib_delete|mark_disks|await_marks|unmark_disks)", command):
+		    if re.match("cibadmin --(modify|patch)|echo 'warning|echo warning|relevo_(send_files|install_files|admit_host|cib_delete|mark_disks|await_marks|unmark_disks)", command):
 		        for host in hosts:
 		            subprocess.run(["on", host, f"set -e\n{library}{command}"], check=True)
 	END
@@ -760,6 +762,19 @@ describe_leave() { # HOST
 	rm host/h2/{relevo/*,corosync/*,drbd/r0.res}
 	sed -i '/<node_state id="2"/s/in_ccm.*"member"/in_ccm="false" crmd="offline" join="down" expected="down"/' cib.xml
 	refused "'r0' is not known to be current here" join h2 --is-off
+}
+
+@test "leave warns if the last verification could not read the replica that remains" {
+	drbd_vm db h2 192.0.2.2
+	stand_in votes 'echo ok 3 2 1:1:h1 2:1:h2 3:1:h3'
+	ban r0s h3
+	ban db h2
+	cluster 3
+	CIB_file=cib.xml crm_resource --resource r0p --meta --set-parameter relevo-last-verify --parameter-value "1 $(date +%s) unreadable 0 h1"
+	mount --bind bin/votes /usr/libexec/relevo/votes
+	run on h1 'relevo leave h2 --print'
+	umount -l /usr/libexec/relevo/votes
+	[[ $output == *"'r0' on 'h1' may be damaged"* ]] || fail "$output"
 }
 
 # Forgets a node, as the last step of relevo leave does.

@@ -482,7 +482,7 @@ refuses() { # WORDS, WORDS OF THE CALL
 
 @test "a host leaves for good, also after SIGKILL, and the others remember nothing of it" {
 	refuses "this is 'a'" a --yes
-	refuses "no host 'd' (there are a, b, c)" d --yes
+	refuses "no node 'd' (there are a, b, c)" d --yes
 	lab run a sed -i 's/name: b$/#&/; s/nodeid: 2$/nodeid: 22/' /etc/corosync/corosync.conf
 	refuses "'/etc/corosync/corosync.conf' does not name its nodes (give each" b --yes
 	lab run a sed -i 's/#name: b$/name: b/; s/nodeid: 22$/nodeid: 2/' /etc/corosync/corosync.conf

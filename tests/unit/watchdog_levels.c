@@ -11,7 +11,7 @@
 
 #define PATTERN "target-pattern='kvm-.*'"
 
-static char *update;
+static const char *update;
 
 /* The levels that are added for kvm-1, as "1:device 2:device". */
 static const char *added_levels(const char *resources, const char *levels)
@@ -21,7 +21,6 @@ static const char *added_levels(const char *resources, const char *levels)
 	size_t length = 0;
 	xmlDoc *parsed;
 
-	free(update);
 	update = watchdog_levels_write(make_cib("", resources, levels), "kvm-1 kvm-2");
 	if (!update)
 		return "refused";
@@ -94,6 +93,5 @@ int main(void)
 	test_levels();
 	test_options();
 	test_removal();
-	free(update);
 	return done();
 }

@@ -19,6 +19,7 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
+#include "cluster/host_lookup.h"
 #include "remote/operation.h"
 #include "remote/plan_run.h"
 
@@ -125,16 +126,11 @@ static enum exit_code find_nodes(const xmlNode *cib, const char *list, struct wo
 
 	*ret = (struct words){ 0 };
 	for (int i = 0; i < names->count; i++) {
-		const xmlNode *found = cib_node_by_name(cib, names->word[i]);
-		char nodes[NAME_LIST_MAX] = "";
+		const char *node = host_require_in_cib(cib, names->word[i]);
 
-		if (found) {
-			words_add(ret, xml_get(found, "uname"));
-			continue;
-		}
-		cib_each_node (node, cib)
-			name_list_add(nodes, "there are ", xml_get(node, "uname"));
-		return cli_error(0, nodes, "the cluster has no node '%s'", names->word[i]);
+		if (!node)
+			return EXIT_REFUSED;
+		words_add(ret, node);
 	}
 	return EXIT_OK;
 }
@@ -154,6 +150,21 @@ static enum exit_code sort_hosts(struct service *service)
 	return EXIT_OK;
 }
 
+/* The same spelling for a change such as "-B", which may also name a host that has left. */
+static const char *spell_changes(const xmlNode *cib, const char *list)
+{
+	struct words *items = words_split_list(list);
+
+	for (int i = 0; i < items->count; i++) {
+		int signs = (int)strspn(items->word[i], "+-");
+		const char *node = host_lookup_in_cib(cib, items->word[i] + signs);
+
+		if (node)
+			items->word[i] = arena_printf("%.*s%s", signs, items->word[i], node);
+	}
+	return words_join(items, ",");
+}
+
 static enum exit_code set_value(
 	struct service *service, enum service_key key, const char *text, bool is_repeated)
 {
@@ -165,6 +176,8 @@ static enum exit_code set_value(
 
 		value[key] = words_join(&present, ",");
 	}
+	if (key == SERVICE_HOSTS && is_relative)
+		text = spell_changes(service->cluster->cib, text);
 	why = service_set(&service->settings, key, text, is_repeated);
 	if (!why && is_relative && !value[key])
 		why = "nothing would be left";

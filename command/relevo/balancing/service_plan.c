@@ -194,10 +194,7 @@ static enum exit_code plan_steps(
 	*ret_has_work = plan->end != begun;
 	plan_end(service, draft, plan);
 	*ret_has_work = *ret_has_work || draft_patch(service->cluster->cib, draft->cib);
-	xml_remove_all(xml_child(draft->cib, "status"), NULL);
-	plan_add_check(plan, plan->self, "Pacemaker refuses the new entries",
-		shell_command("relevo_check_cib"))
-		->input = xml_dump(draft->cib, false);
+	plan_check_cib(plan, draft->cib);
 	return code;
 }
 

@@ -43,12 +43,10 @@ void service_store(
 {
 	const char *id = arena_printf(SERVED_SETTINGS "%s", service->name);
 	const char *name = arena_printf("%s.%s", id, key);
-	xmlNode *set = draft_child(draft_section(draft->cib, "crm_config"), id), *pair;
+	xmlNode *set =
+		draft_ensure(draft_section(draft->cib, "crm_config"), "cluster_property_set", id);
+	xmlNode *pair = xml_child(set, "nvpair");
 
-	if (!set)
-		set = xml_add(draft_section(draft->cib, "crm_config"), "cluster_property_set", "id",
-			id, NULL);
-	pair = xml_child(set, "nvpair");
 	while (pair && !xml_is(pair, "name", name))
 		pair = xml_next(pair, "nvpair");
 	if (!value || !*value) {
@@ -99,10 +97,8 @@ static void set_parameter(
 
 static void add_to_tag(const struct service *service, struct cib_draft *draft, const char *id)
 {
-	xmlNode *tags = draft_section(draft->cib, "tags"), *tag = draft_child(tags, service->name);
-
-	xml_add(tag ? tag : xml_add(tags, "tag", "id", service->name, NULL), "obj_ref", "id", id,
-		NULL);
+	xml_add(draft_ensure(draft_section(draft->cib, "tags"), "tag", service->name), "obj_ref",
+		"id", id, NULL);
 }
 
 static void restrict_to(const struct service *service, struct cib_draft *draft,
@@ -378,9 +374,7 @@ enum exit_code service_plan_deletion(
 {
 	struct words ids = list_unwanted(service);
 	struct commands check = shell_command("crm_resource --wait --timeout=600");
-	auto_free char *patch = NULL;
-	char why[REASON_MAX];
-	struct plan_step *step;
+	const char *why;
 
 	if (!ids.count)
 		return EXIT_OK;
@@ -398,13 +392,10 @@ enum exit_code service_plan_deletion(
 	plan_commit_draft(plan, draft, NULL);
 	plan_add_commands(plan, plan->self, check)->title =
 		arena_printf("stopping %s", words_join(&ids, ", "));
-	words_add(&ids, NULL);
-	patch = cib_removal_patch(draft->cib, ids.word, why);
-	if (!patch)
+	why = cib_remove_resources(draft, &ids);
+	if (why)
 		return cli_error(0, "give that entry its own copy first", "'%s' stays as it is: %s",
 			service->name, why);
-	step = plan_add_step(plan, plan->self, "cibadmin --patch --xml-pipe");
-	step->input = arena_printf("%s", patch);
-	step->no_rollback = true;
+	plan_commit_draft(plan, draft, NULL)->no_rollback = true;
 	return EXIT_OK;
 }

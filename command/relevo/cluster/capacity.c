@@ -16,6 +16,8 @@
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cluster/allow_list.h"
+#include "cluster/cib_draft.h"
+#include "cluster/cib_effects.h"
 #include "cluster/cluster_state.h"
 #include "cluster/constraints.h"
 #include "cluster/forecast.h"
@@ -68,17 +70,6 @@ static void add_option(xmlNode *parent, const char *set, const char *name, const
 	xmlSetProp(pair, BAD_CAST "value", BAD_CAST value);
 }
 
-static void set_property(xmlNode *cib, const char *name, const char *value)
-{
-	xmlNode *config = xml_child(cib_configuration(cib), "crm_config");
-
-	xml_each (set, config, "cluster_property_set")
-		xml_each (pair, set, "nvpair")
-			if (xml_is(pair, "name", name))
-				xmlSetProp((xmlNode *)pair, BAD_CAST "value", BAD_CAST value);
-	add_option(config, "cluster_property_set", name, value);
-}
-
 static void clear_other_utilization(const xmlNode *parent)
 {
 	xml_each (child, parent, NULL)
@@ -88,36 +79,19 @@ static void clear_other_utilization(const xmlNode *parent)
 			xmlSetProp((xmlNode *)child, BAD_CAST "value", BAD_CAST "0");
 }
 
-/*
- * A copy in which nothing blocks the scheduler. Fencing stays enabled, and a watchdog makes it
- * succeed: until a host is fenced, its VMs count as active, which decides the order of placement.
- */
-static xmlDoc *copy_unblocked(const xmlNode *original)
-{
-	xmlDoc *model = xmlNewDoc(BAD_CAST "1.0");
-	xmlNode *cib = xmlDocCopyNode((xmlNode *)original, model, 1);
-
-	if (!cib)
-		abort();
-	xmlDocSetRootElement(model, cib);
-	set_property(cib, "have-watchdog", "true");
-	set_property(cib, "no-quorum-policy", "ignore");
-	set_property(cib, "maintenance-mode", "false");
-	return model;
-}
-
 static xmlDoc *make_model(const xmlNode *original)
 {
-	xmlDoc *model = copy_unblocked(original);
+	xmlDoc *model = xmlCopyDoc(original->doc, 1);
 	xmlNode *cib = xmlDocGetRootElement(model);
 
+	cib_effects_unblock(cib);
 	if (memory_is_enforced(cib))
 		return model;
-	set_property(cib, "placement-strategy", "utilization");
+	draft_set_property(cib, "placement-strategy", "utilization");
 	/* This cluster stops no VM to make room. Without fencing, the lost VMs are placed last. */
-	set_property(cib, "stonith-enabled", "false");
+	draft_set_property(cib, "stonith-enabled", "false");
 	if (cib_knows_new_names(cib))
-		set_property(cib, "fencing-enabled", "false");
+		draft_set_property(cib, "fencing-enabled", "false");
 	clear_other_utilization(cib_configuration(cib));
 	cib_each_node (node, cib)
 		if (cib_memory(node) < 0)
@@ -477,53 +451,26 @@ struct capacity_change capacity_compare(
 	return change;
 }
 
-/* The scheduler's reply for xmlFreeDoc(), or NULL. */
-static xmlDoc *ask_unblocked(const xmlNode *cib)
-{
-	struct deadline deadline = deadline_in(SCHEDULER_MS);
-	xmlDoc *copy = copy_unblocked(cib), *reply = NULL;
-	char why[REASON_MAX];
-	int r = scheduler_ask(copy, NULL, &deadline, &reply, why);
-
-	xmlFreeDoc(copy);
-	return r < 0 ? NULL : reply;
-}
-
-static bool has_action(const xmlDoc *reply, const xmlNode *wanted)
-{
-	const xmlNode *action = NULL;
-
-	while (reply && (action = scheduler_next_action(reply, action)))
-		if (xml_is(action, "resource", xml_get(wanted, "resource")) &&
-			xml_is(action, "action", xml_get(wanted, "action")))
-			return true;
-	return false;
-}
-
 enum exit_code capacity_check_moves(
 	const xmlNode *before, const xmlNode *after, const char *name, struct words *lines)
 {
-	xmlDoc *present = ask_unblocked(before), *planned = ask_unblocked(after);
-	enum exit_code code = EXIT_OK;
-	const xmlNode *action = NULL;
+	struct cib_effect *effect;
 
-	if (!planned)
+	if (cib_effects_list(before, after, &effect))
 		words_add(lines, "Other VMs may move: Pacemaker's scheduler did not answer.");
-	while (planned && code == EXIT_OK && (action = next_move(before, planned, action))) {
-		const char *vm = xml_get(action, "resource"), *to = xml_get(action, "dest");
+	for (; effect; effect = effect->next) {
+		const xmlNode *vm = cib_find_primitive(before, effect->resource);
 
-		if (has_action(present, action))
+		if (!vm || cib_kind(vm) != KIND_GUEST || strcmp(effect->action, "reload") == 0)
 			continue;
-		if (xml_is(action, "action", "migrate"))
-			words_add(lines, arena_printf("%s will migrate live from %s to %s.", vm,
-						 xml_get(action, "source"), to));
-		else
-			code = cli_error(0, "move or stop that VM first, or choose less memory",
+		if (strcmp(effect->action, "migrate") != 0)
+			return cli_error(0, "move or stop that VM first, or choose less memory",
 				"to place '%s', the cluster would %s '%s'%s", name,
-				xml_is(action, "action", "stop") ? "stop" : "restart", vm,
-				*to ? arena_printf(" on '%s'", to) : "");
+				strcmp(effect->action, "stop") == 0 ? "stop" : "restart",
+				effect->resource,
+				*effect->dest ? arena_printf(" on '%s'", effect->dest) : "");
+		words_add(lines, arena_printf("%s will migrate live from %s to %s.",
+					 effect->resource, effect->source, effect->dest));
 	}
-	xmlFreeDoc(present);
-	xmlFreeDoc(planned);
-	return code;
+	return EXIT_OK;
 }

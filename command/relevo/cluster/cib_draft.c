@@ -58,6 +58,30 @@ xmlNode *draft_child(const xmlNode *parent, const char *id)
 	return (xmlNode *)xml_child_by_id(parent, NULL, id);
 }
 
+xmlNode *draft_ensure(xmlNode *parent, const char *name, const char *id)
+{
+	xmlNode *child = (xmlNode *)xml_child_by_id(parent, name, id);
+
+	return child ? child : xml_add(parent, name, "id", id, NULL);
+}
+
+void draft_set_property(xmlNode *cib, const char *name, const char *value)
+{
+	xmlNode *config = draft_section(cib, "crm_config");
+	bool is_set = false;
+
+	xml_each (set, config, "cluster_property_set")
+		xml_each (pair, set, "nvpair")
+			if (xml_is(pair, "name", name)) {
+				xml_set((xmlNode *)pair, "value", value);
+				is_set = true;
+			}
+	if (!is_set)
+		xml_add(draft_ensure(config, "cluster_property_set", "cib-bootstrap-options"),
+			"nvpair", "id", arena_printf("cib-bootstrap-options-%s", name), "name",
+			name, "value", value, NULL);
+}
+
 bool draft_has_id(const xmlNode *element, const char *id)
 {
 	if (xml_is(element, "id", id))
@@ -224,6 +248,9 @@ static void compare_children(struct difference *difference, const char *path, co
 		} else {
 			part = xml_add(update, (const char *)child->name, "id",
 				*xml_get(child, "id") ? xml_get(child, "id") : NULL, NULL);
+			if (xml_named(child,
+				    "node")) /* the cluster may not know a joining node yet */
+				xml_set(part, "uname", xml_get(child, "uname"));
 		}
 		compare_children(difference, child_path(path, child), twin, child, part);
 	}
@@ -244,6 +271,18 @@ const char *draft_patch(const xmlNode *old_cib, const xmlNode *new_cib)
 	const xmlNode *patch = compare(old_cib, new_cib).patch;
 
 	return patch->children ? arena_printf("%s\n", xml_dump(patch, true)) : NULL;
+}
+
+const char *draft_take_update(struct cib_draft *draft)
+{
+	const xmlNode *update = compare(draft->base, draft->cib).update;
+	xmlNode *cib = new_root("<cib/>");
+
+	if (!update->children)
+		return NULL;
+	draft_advance(draft);
+	xml_add_copy(cib, update);
+	return arena_printf("%s\n", xml_dump(cib, true));
 }
 
 /*

@@ -33,6 +33,12 @@ xmlNode *draft_section(xmlNode *cib, const char *name);
 /* The child element with this id, or NULL. */
 xmlNode *draft_child(const xmlNode *parent, const char *id);
 
+/* The child with this name and id, which is created if it is missing. */
+xmlNode *draft_ensure(xmlNode *parent, const char *name, const char *id);
+
+/* Sets a cluster option wherever it is set, or else where crm_attribute would. */
+void draft_set_property(xmlNode *cib, const char *name, const char *value);
+
 /* True if the element, or any element below it, has this id. */
 bool draft_has_id(const xmlNode *element, const char *id);
 
@@ -45,6 +51,13 @@ void draft_merge(xmlNode *target, const xmlNode *update);
 
 /* The patch between two configurations, for `cibadmin --patch`; NULL if they are equal. Pure. */
 const char *draft_patch(const xmlNode *old_cib, const xmlNode *new_cib);
+
+/*
+ * The edits as a <cib> for `cibadmin --modify --allow-create`, or NULL if there are none; and
+ * advances the draft. An update cannot remove anything, but unlike a patch it also suits a CIB that
+ * differs from the base, such as that of a cluster that is yet to start.
+ */
+const char *draft_take_update(struct cib_draft *draft);
 
 /* Makes the edits so far the base of the next commit. */
 void draft_advance(struct cib_draft *draft);

@@ -20,8 +20,8 @@
 #include "guest/drbd/new_drbd.h"
 #include "guest/guest.h"
 #include "guest/host_list.h"
+#include "remote/cib_steps.h"
 #include "remote/plan.h"
-#include "remote/shell.h"
 
 /* Those of the agent that suit any DRBD resource. */
 static const char mirror_parameters[] =
@@ -37,11 +37,10 @@ static const struct entries_operation mirror_operations[] = {
 
 struct cib_entries entries_begin(const xmlNode *cib)
 {
-	xmlDoc *document = xml_read("<configuration/>", strlen("<configuration/>"));
-	struct cib_entries entries = { .cib = cib, .document = document };
+	struct cib_draft empty = draft_begin(NULL);
+	struct cib_entries entries = *entries_in(&empty);
 
-	entries.resources = xml_add(xmlDocGetRootElement(document), "resources", NULL);
-	entries.constraints = xml_add(xmlDocGetRootElement(document), "constraints", NULL);
+	entries.cib = cib;
 	return entries;
 }
 
@@ -220,18 +219,10 @@ void entries_apply(const struct cib_entries *entries, xmlNode *cib)
 	draft_merge(xml_child(cib, "configuration"), entries->resources->parent);
 }
 
-/* The cluster's CIB with the entries, and without its status. */
-static const char *merge(const struct cib_entries *entries)
-{
-	struct cib_draft draft = draft_begin(entries->cib);
-
-	xml_remove_all(xml_child(draft.cib, "status"), NULL);
-	entries_apply(entries, draft.cib);
-	return xml_dump(draft.cib, false);
-}
-
 enum exit_code entries_plan_check(const struct cib_entries *entries, struct plan *plan)
 {
+	xmlNode *cib = draft_begin(entries->cib).cib;
+
 	xml_each (resource, entries->resources, NULL) {
 		const char *const ids[] = { xml_get(resource, "id"),
 			xml_get(xml_child(resource, "primitive"), "id") };
@@ -241,9 +232,8 @@ enum exit_code entries_plan_check(const struct cib_entries *entries, struct plan
 				return cli_error(0, "choose another name",
 					"the cluster's configuration has '%s' already", ids[i]);
 	}
-	plan_add_check(plan, plan->self, "Pacemaker refuses the new entries",
-		shell_command("relevo_check_cib"))
-		->input = merge(entries);
+	entries_apply(entries, cib);
+	plan_check_cib(plan, cib);
 	return EXIT_OK;
 }
 
@@ -260,9 +250,5 @@ const char *entries_xpath(const struct cib_entries *entries)
 
 const char *entries_end(struct cib_entries *entries)
 {
-	const char *text =
-		arena_printf("%s\n", xml_dump(xmlDocGetRootElement(entries->document), true));
-
-	xmlFreeDoc(entries->document);
-	return text;
+	return arena_printf("%s\n", xml_dump(entries->resources->parent, true));
 }

@@ -15,7 +15,6 @@
 /* New entries for a CIB. Ids of sets, options and constraints are made unique in it. */
 struct cib_entries {
 	const xmlNode *cib;
-	xmlDoc *document;
 	xmlNode *resources, *constraints;
 };
 
@@ -76,7 +75,7 @@ enum exit_code entries_plan_check(const struct cib_entries *entries, struct plan
  */
 const char *entries_xpath(const struct cib_entries *entries);
 
-/* Frees the entries, and returns them as input for `cibadmin --modify --allow-create`. */
+/* Returns the entries as input for `cibadmin --modify --allow-create`. */
 const char *entries_end(struct cib_entries *entries);
 
 #endif

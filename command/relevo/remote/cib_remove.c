@@ -215,14 +215,14 @@ static const xmlNode *find_dangling_reference(const struct removal *removal, con
 	return found;
 }
 
-static void remove_resources(struct removal *removal, const char *const ids[])
+static void remove_resources(struct removal *removal, const struct words *ids)
 {
 	xmlNode *configuration = xml_child(removal->cib, "configuration");
 	xmlNode *role = xml_child(xml_child(configuration, "acls"), "acl_role");
 	xmlNode *constraint = xml_child(xml_child(configuration, "constraints"), NULL);
 
-	for (; *ids; ids++)
-		delete_resource(removal, *ids);
+	for (int i = 0; i < ids->count; i++)
+		delete_resource(removal, ids->word[i]);
 	trim_tags(removal, configuration);
 	for (; role; role = xml_next(role, "acl_role"))
 		delete_references(removal, role, "acl_permission", "reference");
@@ -232,21 +232,33 @@ static void remove_resources(struct removal *removal, const char *const ids[])
 	}
 }
 
-char *cib_removal_patch(const xmlNode *cib, const char *const ids[], char why[REASON_MAX])
+const char *cib_remove_resources(struct cib_draft *draft, const struct words *ids)
 {
-	struct removal removal = { .cib = draft_begin(cib).cib };
+	struct removal removal = { .cib = draft->cib };
 	const xmlNode *borrower;
-	const char *patch;
 
 	remove_resources(&removal, ids);
 	borrower = find_dangling_reference(&removal, cib_configuration(removal.cib));
-	if (borrower) {
-		snprintf(why, REASON_MAX,
-			"'%s' of the cluster's configuration takes its %s from '%s'",
-			xml_get(borrower->parent, "id"), (const char *)borrower->name,
-			xml_get(borrower, "id-ref"));
+	if (!borrower)
+		return NULL;
+	return arena_printf("'%s' of the cluster's configuration takes its %s from '%s'",
+		xml_get(borrower->parent, "id"), (const char *)borrower->name,
+		xml_get(borrower, "id-ref"));
+}
+
+char *cib_removal_patch(const xmlNode *cib, const char *const ids[], char why[REASON_MAX])
+{
+	struct cib_draft draft = draft_begin(cib);
+	struct words list = { 0 };
+	const char *reason, *patch;
+
+	for (; *ids; ids++)
+		words_add(&list, *ids);
+	reason = cib_remove_resources(&draft, &list);
+	if (reason) {
+		snprintf(why, REASON_MAX, "%s", reason);
 		return NULL;
 	}
-	patch = draft_patch(cib, removal.cib);
+	patch = draft_patch(cib, draft.cib);
 	return strdup(patch ? patch : "");
 }

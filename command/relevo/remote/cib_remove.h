@@ -6,13 +6,16 @@
 #include <libxml/tree.h>
 
 #include "base/log.h"
+#include "cli/words.h"
+#include "cluster/cib_draft.h"
 
 /*
- * The patch for `cibadmin --patch` that removes these resources (up to NULL) and all references to
- * them. An element that also refers to other resources is only trimmed. Returns the patch for
- * free(), or "" if nothing changes. Returns NULL and a reason if other resources reuse their parts.
- * Pure.
+ * Removes resources from a draft. An element that also refers to other resources is only trimmed.
+ * Returns NULL; or, if other resources reuse their parts, why the draft must not be committed.
  */
+const char *cib_remove_resources(struct cib_draft *draft, const struct words *ids);
+
+/* The same for ids up to NULL, as a patch for free(): "" if nothing changes, NULL with a reason. */
 char *cib_removal_patch(const xmlNode *cib, const char *const ids[], char why[REASON_MAX]);
 
 #endif

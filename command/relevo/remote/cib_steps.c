@@ -5,6 +5,7 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
+#include "cli/xml_edit.h"
 #include "remote/shell.h"
 
 struct plan_step *plan_commit_draft(struct plan *plan, struct cib_draft *draft, const char *title)
@@ -31,4 +32,26 @@ struct plan_step *plan_commit_draft(struct plan *plan, struct cib_draft *draft, 
 	step->undo_required = true;
 	draft_advance(draft);
 	return step;
+}
+
+struct plan_step *plan_add_update(struct plan *plan, const char *update, const char *title)
+{
+	struct plan_step *step;
+
+	if (!update)
+		return NULL;
+	step = plan_add_step(plan, plan->self, "cibadmin --modify --allow-create --xml-pipe");
+	step->input = update;
+	step->title = title;
+	return step;
+}
+
+void plan_check_cib(struct plan *plan, const xmlNode *cib)
+{
+	xmlNode *copy = draft_begin(cib).cib;
+
+	xml_remove_all(xml_child(copy, "status"), NULL);
+	plan_add_check(plan, plan->self, "Pacemaker refuses the new entries",
+		shell_command("relevo_check_cib"))
+		->input = xml_dump(copy, false);
 }

@@ -13,4 +13,10 @@
  */
 struct plan_step *plan_commit_draft(struct plan *plan, struct cib_draft *draft, const char *title);
 
+/* Adds the step for a result of draft_take_update(), without a rollback; NULL for NULL. */
+struct plan_step *plan_add_update(struct plan *plan, const char *update, const char *title);
+
+/* Adds the check that Pacemaker accepts a <cib>. */
+void plan_check_cib(struct plan *plan, const xmlNode *cib);
+
 #endif

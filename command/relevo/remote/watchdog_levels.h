@@ -17,9 +17,9 @@ bool watchdog_levels_exist(const xmlNode *cib);
 void watchdog_levels_remove(xmlDoc *cib);
 
 /*
- * The input of `cibadmin --modify --allow-create` that adds them for these nodes ("a b c"), for
- * free(). The CIB must not have them. NULL if a node has no free level.
+ * The input of `cibadmin --modify --allow-create` that adds them for these nodes ("a b c"), in
+ * the arena. The CIB must not have them. NULL if a node has no free level.
  */
-char *watchdog_levels_write(const xmlNode *cib, const char *nodes);
+const char *watchdog_levels_write(const xmlNode *cib, const char *nodes);
 
 #endif

@@ -4,7 +4,6 @@
 
 #include <libxml/tree.h>
 
-#include "base/cleanup.h"
 #include "base/value.h"
 #include "base/xml.h"
 #include "cib/cib.h"
@@ -127,23 +126,21 @@ static enum exit_code refuse_full_topology(void)
 
 enum exit_code watchdog_plan_levels(struct plan *plan, const xmlNode *cib)
 {
-	auto_free char *levels = NULL;
-	const char *nodes = "";
+	const char *nodes = "", *levels;
 
 	cib_each_node (node, cib)
 		nodes = arena_printf("%s %s", nodes, xml_get(node, "uname"));
 	levels = watchdog_levels_write(cib, nodes);
 	if (!levels)
 		return refuse_full_topology();
-	plan_add_step(plan, plan->self, WATCHDOG_CLUSTER " levels")->input =
-		arena_printf("%s", levels);
+	plan_add_step(plan, plan->self, WATCHDOG_CLUSTER " levels")->input = levels;
 	return EXIT_OK;
 }
 
 enum exit_code watchdog_plan_arm(
 	struct plan *plan, const struct watchdog_change *change, const xmlNode *cib)
 {
-	auto_free char *levels = watchdog_levels_write(cib, change->hosts);
+	const char *levels = watchdog_levels_write(cib, change->hosts);
 	struct plan_step *step;
 
 	if (!levels)
@@ -157,7 +154,7 @@ enum exit_code watchdog_plan_arm(
 	step = plan_add_step(
 		plan, plan->self, WATCHDOG_CLUSTER " arm %lds", change->timeouts.wait_s);
 	step->title = "adding the watchdog as the last fencing level";
-	step->input = arena_printf("%s", levels);
+	step->input = levels;
 	return EXIT_OK;
 }
 

@@ -35,14 +35,6 @@ relevo_check_held_vms() (
 	[ -z "$changed" ] || relevo_fail "'$changed' was written or deleted after this command had read it (repeat the command)"
 )
 
-# Prints those of the lines "shared PATH" and "path PATH" on standard input that hold on this host.
-relevo_list_present_paths() (
-	while IFS=' ' read -r kind path; do
-		relevo_check_need "$kind" - "$path" 2>/dev/null </dev/null || continue
-		printf '%s %s\n' "$kind" "$path"
-	done
-)
-
 # PATH: prints the directory that gets the mark for a disk, or for a directory of a VM.
 relevo_disk_directory() (
 	path=$(realpath -e "$1" 2>/dev/null) || exit

@@ -29,6 +29,7 @@
 #include "cli/words.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/constraints.h"
+#include "cluster/host_lookup.h"
 #include "cluster/node_status.h"
 #include "net/prefix.h"
 #include "ocf/param.h"
@@ -55,6 +56,8 @@
 #include "verbs/join/join_watchdog.h"
 #include "verbs/join/join_xen.h"
 #include "verbs/subcommands.h"
+
+#define UNAME_MS 15000
 
 static const struct param rows[] = {
 	{
@@ -573,6 +576,36 @@ static enum exit_code check_new_name(const struct join *join, const char *name)
 	return EXIT_OK;
 }
 
+static const char *ask_uname(const struct join *join, const char *host)
+{
+	return arena_own(host_run(join->self, host, shell_command("uname -n"), UNAME_MS, NULL));
+}
+
+/*
+ * The member that the user means, or else the name as it is. A new host may differ from a member
+ * only by its domain, so both names must then lead to the same host.
+ */
+static const char *spell_member(const struct join *join, const char *name)
+{
+	struct corosync_node nodes[PLAN_HOSTS];
+	int count = join->is_new_cluster ? 0
+					 : corosync_conf_hosts(join->old_conf, nodes, PLAN_HOSTS),
+	    found;
+	struct words members = { 0 };
+	const char *own, *other;
+
+	for (int i = 0; i < count; i++)
+		words_add(&members, arena_printf("%s", nodes[i].name));
+	found = host_lookup(&members, name);
+	if (found < 0)
+		return name;
+	if (host_name_equal(members.word[found], name))
+		return members.word[found];
+	own = ask_uname(join, name);
+	other = ask_uname(join, members.word[found]);
+	return own && other && strcmp(own, other) == 0 ? members.word[found] : name;
+}
+
 static enum exit_code add_named_hosts(struct join *join, char *const names[])
 {
 	const char *vote = join_options.vote;
@@ -588,12 +621,15 @@ static enum exit_code add_named_hosts(struct join *join, char *const names[])
 	join->local->is_named = join_options.alone;
 	join->joining = join_options.alone ? join->local : join->local + 1;
 	for (int i = 0; i < count; i++) {
-		if (check_new_name(join, names[i]) != EXIT_OK)
+		const char *name = spell_member(join, names[i]);
+
+		if (check_new_name(join, name) != EXIT_OK)
 			return EXIT_REFUSED;
-		add_host(join, names[i])->is_named = true;
+		add_host(join, name)->is_named = true;
 	}
 	if (!vote)
 		return EXIT_OK;
+	vote = join->by_qnetd ? vote : spell_member(join, vote);
 	if (check_new_name(join, vote) != EXIT_OK)
 		return EXIT_REFUSED;
 	join->quorum_host = add_host(join, vote);
@@ -701,7 +737,6 @@ static enum exit_code run_join(char *const operands[], const struct deadline *de
 	join_remove_typed_passwords();
 	for (int i = 0; i < join.count; i++)
 		free(join.host[i].reply);
-	xmlFreeDoc(join.future);
 	xmlFreeDoc(join.cib);
 	xmlFreeDoc(join.monitor);
 	free(join.old_conf);

@@ -19,7 +19,7 @@ bool join_is_quorum_node(const xmlNode *node)
 
 bool join_needs_sbd(const struct join *join, const struct join_host *host)
 {
-	const xmlNode *cib = join->cib ? xmlDocGetRootElement(join->cib) : NULL, *device = NULL;
+	const xmlNode *cib = xmlDocGetRootElement(join->cib), *device = NULL;
 
 	if (join->watchdog.is_chosen)
 		return join->watchdog.change.wanted && host->is_node;
@@ -58,7 +58,7 @@ static bool is_in_set(const struct join *join, const struct join_host *host, enu
 	return true;
 }
 
-const char *join_names(struct join *join, enum join_set set)
+const char *join_names(const struct join *join, enum join_set set)
 {
 	const char *names = "";
 

@@ -8,6 +8,7 @@
 
 #include "cib/corosync_conf.h"
 #include "cli/words.h"
+#include "cluster/cib_draft.h"
 #include "cluster/cluster_tools.h"
 #include "remote/plan.h"
 #include "remote/ssh.h"
@@ -86,7 +87,7 @@ struct join {
 	bool changes_votes;         /* the new one adds a node or a quorum device */
 	bool changes_network;       /* it has other timeouts or heuristics */
 	xmlDoc *cib, *monitor;      /* NULL for a new cluster */
-	xmlDoc *future;             /* the CIB with the changes that are planned so far */
+	struct cib_draft future;    /* the CIB with the changes that are planned so far */
 	struct words replicas;      /* the DRBD resources that this host shares with `joining` */
 	struct words foreign_files; /* the definitions of VMs outside the zone of `joining` */
 	struct join_watchdog watchdog;
@@ -107,7 +108,7 @@ enum join_set {
 };
 
 /* The names of a set of hosts, such as "a b", or "". */
-const char *join_names(struct join *join, enum join_set set);
+const char *join_names(const struct join *join, enum join_set set);
 
 /* True if a <node>, which may be NULL, has joined as a quorum node. */
 bool join_is_quorum_node(const xmlNode *node);

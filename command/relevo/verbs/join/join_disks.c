@@ -14,7 +14,6 @@
 
 #include "base/deadline.h"
 #include "base/host_name.h"
-#include "base/value.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cib/corosync_conf.h"
@@ -53,21 +52,13 @@ static struct {
 	int count;
 	struct host_facts facts[2]; /* of this host and the joining host */
 
-	/* Lists of DRBD resources, with a space before each name. */
-	const char *shared;   /* on both hosts, now or after the join */
-	const char *attached; /* with a disk on the joining host */
-	const char *stale;    /* not UpToDate on this host */
+	struct words shared; /* the DRBD resources on both hosts, now or after the join */
 
 	struct words renewed; /* the resources that get new disks on the joining host */
 	const struct replica_proof *proof;
 	struct commands assign_vacant; /* give the vacant replicas to the joining host */
 	const char *kept_disk; /* an unused disk of the joining host that has data, or NULL */
-} storage = { .shared = "", .attached = "", .stale = "" };
-
-static bool has_name(const char *names, const char *name)
-{
-	return value_has_word(names, name, strlen(name));
-}
+} storage;
 
 /* The name must be exact, because drbdadm compares it with the host's uname. */
 static const xmlNode *find_host_section(const xmlNode *resource, const char *name)
@@ -164,7 +155,7 @@ static enum exit_code assign_vacant_replica(
 /* The data of this host's VMs does not go to a host of another zone. */
 static bool shares_zone(const struct join *join)
 {
-	const xmlNode *cib = xmlDocGetRootElement(join->future);
+	const xmlNode *cib = join->future.cib;
 
 	return cib_is_in_zone(cib_node_by_name(cib, join->joining->name),
 		cib_zone(cib_node_by_name(cib, join->self)));
@@ -187,7 +178,7 @@ static enum exit_code find_disks(struct join *join, const xmlNode *resource)
 		code = assign_vacant_replica(join, remote, local_section);
 	if (code != EXIT_OK || !local || !remote)
 		return code;
-	storage.shared = arena_printf("%s %s", storage.shared, name);
+	words_add(&storage.shared, name);
 	if (!xml_has_text(xml_child(xml_child(remote, "volume"), "disk"), "none"))
 		words_add(&join->replicas, arena_printf("%s", name));
 	xml_each (volume, remote, "volume") {
@@ -199,27 +190,52 @@ static enum exit_code find_disks(struct join *join, const xmlNode *resource)
 	return EXIT_OK;
 }
 
+/* The resources with new disks that are not UpToDate on this host. */
+static const char *list_stale(void)
+{
+	struct words stale = { 0 };
+
+	for (int i = 0; i < storage.renewed.count; i++) {
+		const struct drbd *state =
+			drbd_host_state(&storage.facts[0], storage.renewed.word[i]);
+
+		if (!state || state->disk != DRBD_UPTODATE)
+			words_add(&stale, storage.renewed.word[i]);
+	}
+	return words_join(&stale, " ");
+}
+
+/* True if any volume of the resource has, or may have, a disk on the joining host. */
+static bool is_attached(const char *resource)
+{
+	const struct drbd *state = drbd_host_state(&storage.facts[1], resource);
+
+	for (int i = 0; state && i < state->volumes; i++)
+		if (state->disks[i] != DRBD_DISKLESS)
+			return true;
+	return drbd_has_too_many_volumes(&storage.facts[1], resource);
+}
+
 /* This host's replicas are the sync sources. The steps that read them begin the plan. */
 static enum exit_code prove_sources(struct join *join)
 {
 	const struct replica_request request = { .purpose = REPLICA_JOIN,
 		.subject = join->joining->name,
-		.cib = join->cib ? xmlDocGetRootElement(join->cib) : NULL,
+		.cib = xmlDocGetRootElement(join->cib),
 		.resources = storage.renewed,
 		.kept = join->self,
 		.other = join->joining->name,
 		.facts = storage.facts,
 		.hosts = 2,
-		.stale = storage.stale };
+		.stale = list_stale() };
 
 	storage.proof = replica_prove(&join->plan, &request);
 	return storage.proof ? EXIT_OK : EXIT_REFUSED;
 }
 
-/* Asks both hosts for the sizes and states of the disks, and the joining host for their content. */
+/* Asks both hosts for the sizes of the disks, and the joining host for their content. */
 static enum exit_code inspect_disks(struct join *join)
 {
-	const struct words *resources = words_split(storage.shared);
 	struct words local = { 0 }, remote = { 0 };
 	struct host_call calls[2] = { { .host = join->self }, { .host = join->joining->name } };
 	struct deadline deadline = deadline_in(60000);
@@ -230,9 +246,7 @@ static enum exit_code inspect_disks(struct join *join)
 		words_add(&remote, storage.disk[i].path);
 	}
 	shell_add(&calls[0].commands, "relevo_disk_sizes %p", &local);
-	shell_add(&calls[0].commands, "relevo_drbd_list_stale %p", resources);
 	shell_add(&calls[1].commands, "relevo_inspect_disks " CLAIMED_DISKS " %p", &remote);
-	shell_add(&calls[1].commands, "relevo_drbd_list_attached %p", resources);
 	host_call_all(join->self, calls, 2, &deadline);
 	at[0] = calls[0].text;
 	at[1] = calls[1].text;
@@ -243,8 +257,6 @@ static enum exit_code inspect_disks(struct join *join)
 		for (int j = 0; j < 2; j++)
 			at[j] += strcspn(at[j], "\n") + (strchr(at[j], '\n') != NULL);
 	}
-	storage.stale = arena_printf("%s", at[0]);
-	storage.attached = arena_printf("%s", at[1]);
 	for (int i = 0; i < 2; i++) {
 		free(calls[i].text);
 		if (calls[i].status != 0)
@@ -278,7 +290,7 @@ static bool needs_new_disks(struct join *join, const char *name)
 {
 	const char *occupied = NULL;
 
-	if (!join->is_replacement && has_name(storage.attached, name))
+	if (!join->is_replacement && is_attached(name))
 		return false;
 	for (int i = 0; i < storage.count; i++) {
 		const struct backing_disk *disk = &storage.disk[i];
@@ -415,7 +427,6 @@ enum exit_code join_check_disks(struct join *join)
 {
 	const char *const hosts[] = { join->self, join->joining->name };
 	enum exit_code code;
-	size_t size;
 
 	if (join_options.alone || join->joining->is_director)
 		return EXIT_OK;
@@ -424,8 +435,8 @@ enum exit_code join_check_disks(struct join *join)
 			"nothing was done: '%s' has no guests and DRBD resources to give to '%s'",
 			join->self, join->joining->name);
 	join->lacks_files = join->is_replacement;
-	reply_part(join->local->reply, "peers", &size);
-	if (join->is_new_cluster || !join->joining->runs_guests || !(join->is_replacement || size))
+	if (join->is_new_cluster || !join->joining->runs_guests ||
+		!(join->is_replacement || *reply_text(join->local->reply, "peers")))
 		return EXIT_OK;
 	code = host_facts_read(storage.facts, join->self, hosts, 2);
 	if (code == EXIT_OK)
@@ -490,9 +501,8 @@ void join_plan_disks(struct join *join)
 	if (storage.assign_vacant.text)
 		plan_add_commands(plan, join->self, storage.assign_vacant)->title =
 			arena_printf("adding the replicas on %s to DRBD's configuration", host);
-	if (*storage.shared)
-		plan_add_step(plan, join->self, "relevo_drbd_adjust_vacant %p",
-			words_split(storage.shared));
+	if (storage.shared.count)
+		plan_add_step(plan, join->self, "relevo_drbd_adjust_vacant %p", &storage.shared);
 	/* A host that is in the cluster has already tried to start the resources without disks. */
 	if (storage.count && !join->joining->is_new) {
 		plan_add_step(plan, host, "relevo_drbd_adjust %p", &storage.renewed);

@@ -33,8 +33,12 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "cli/xml_edit.h"
+#include "cluster/cib_draft.h"
 #include "cluster/constraints.h"
+#include "cluster/host_lookup.h"
 #include "cluster/node_status.h"
+#include "remote/cib_steps.h"
 #include "remote/plan.h"
 #include "remote/plan_cluster.h"
 #include "remote/plan_run.h"
@@ -74,10 +78,10 @@ static struct fence_device *find_device(const char *target)
 /* The node name of a host that an option names, or NULL. */
 static const char *find_target(const struct join *join, const char *name)
 {
-	for (int i = 0; i < join->count; i++)
-		if (join->host[i].is_node && host_name_equal(join->host[i].name, name))
-			return join->host[i].name;
-	return NULL;
+	const struct words *nodes = words_split(join_names(join, JOIN_NODES));
+	int found = host_lookup(nodes, name);
+
+	return found < 0 ? NULL : nodes->word[found];
 }
 
 static void add_bmc(
@@ -335,7 +339,7 @@ static bool has_watchdog(const struct join *join, const struct join_host *host)
 /* True if the host has a fence device: a new one, one in the CIB, or sbd with disks. */
 static bool has_device(const struct join *join, const struct join_host *host)
 {
-	const xmlNode *cib = join->cib ? xmlDocGetRootElement(join->cib) : NULL, *idle = NULL;
+	const xmlNode *cib = xmlDocGetRootElement(join->cib), *idle = NULL;
 
 	if (!host->is_node || find_device(host->name) ||
 		(join_options.disk && (host->runs_guests || host->is_director)) ||
@@ -477,7 +481,7 @@ void join_describe_fencing(const struct join *join)
 	}
 	if (join_options.disk)
 		printf("  %-8s are fenced by sbd on %s, and their watchdogs\n",
-			join_names((struct join *)join, JOIN_WORKERS), join_options.disk);
+			join_names(join, JOIN_WORKERS), join_options.disk);
 }
 
 /* Installs the password files on this host. The other hosts get them with the remaining files. */
@@ -499,22 +503,21 @@ void join_plan_fencing_files(struct join *join)
 	}
 }
 
-static void print_nvpair(FILE *to, const char *id, const char *name, const char *value)
+/* Adds a fence device, and returns its <instance_attributes>. */
+static xmlNode *add_primitive(xmlNode *cib, const char *id, const char *agent)
 {
-	xmlChar *escaped = xmlEncodeSpecialChars(NULL, (const xmlChar *)value);
+	xmlNode *primitive = xml_add(draft_section(cib, "resources"), "primitive", "id", id,
+		"class", "stonith", "type", agent, NULL);
 
-	fprintf(to, "<nvpair id=\"%s-%s\" name=\"%s\" value=\"%s\"/>\n", id, name, name,
-		(const char *)escaped);
-	xmlFree(escaped);
+	xml_add(xml_add(primitive, "operations", NULL), "op", "id", arena_printf("%s-monitor", id),
+		"name", "monitor", "interval", "60s", NULL);
+	return xml_add(primitive, "instance_attributes", "id", arena_printf("%s-params", id), NULL);
 }
 
-static void print_primitive_start(FILE *to, const char *id, const char *agent)
+static void add_parameter(xmlNode *set, const char *name, const char *value)
 {
-	fprintf(to,
-		"<primitive id=\"%s\" class=\"stonith\" type=\"%s\"><operations>"
-		"<op id=\"%s-monitor\" name=\"monitor\" interval=\"60s\"/></operations>\n"
-		"<instance_attributes id=\"%s-params\">\n",
-		id, agent, id, id);
+	xml_add(set, "nvpair", "id", arena_printf("%s-%s", xml_get(set->parent, "id"), name),
+		"name", name, "value", value, NULL);
 }
 
 /* True for a new cluster of two, and for a single host that gets its second, also at a retry. */
@@ -534,26 +537,28 @@ static const struct join_host *find_favoured_host(const struct join *join)
 								       : join->local;
 }
 
-/* Prints the device as in the examples. Without a third vote, a delay decides the fencing race. */
-static void print_device(FILE *to, struct join *join, const struct fence_device *device)
+/* Adds the device as in the examples. Without a third vote, a delay decides the fencing race. */
+static void add_device(xmlNode *cib, const struct join *join, const struct fence_device *device)
 {
 	const struct words *params = &device->params;
 	const char *id = arena_printf("fence-%s", device->target);
+	xmlNode *set = add_primitive(cib, id, device->agent);
 
-	print_primitive_start(to, id, device->agent);
 	for (int i = 0; i < params->count; i++)
-		print_nvpair(
-			to, id, fence_param_name(params->word[i]), masked_value(params->word[i]));
-	print_nvpair(to, id, "pcmk_host_list", device->target);
+		add_parameter(
+			set, fence_param_name(params->word[i]), masked_value(params->word[i]));
+	add_parameter(set, "pcmk_host_list", device->target);
 	/*
 	 * Otherwise the fencer adds port=HOST. The agent treats port as plug, and the last one
 	 * wins.
 	 */
 	if (*fence_params_get(params, "plug") && !*fence_params_get(params, "pcmk_host_argument"))
-		print_nvpair(to, id, "pcmk_host_argument", "plug");
-	if (is_new_pair(join) && device->target == find_favoured_host(join)->name)
-		print_nvpair(to, id, "pcmk_delay_base", "5s");
-	fputs("</instance_attributes></primitive>\n", to);
+		add_parameter(set, "pcmk_host_argument", "plug");
+	if (is_new_pair(join) && host_name_equal(device->target, find_favoured_host(join)->name))
+		add_parameter(set, "pcmk_delay_base", "5s");
+	xml_add(draft_section(cib, "constraints"), "rsc_location", "id",
+		arena_printf("%s-elsewhere", id), "rsc", id, "node", device->target, "score",
+		"-INFINITY", NULL);
 }
 
 bool join_adds_devices(void)
@@ -561,38 +566,35 @@ bool join_adds_devices(void)
 	return fencing.count > 0;
 }
 
-const char *join_write_devices(struct join *join)
+/* The draft begins empty, so that a device that the CIB has gets all of its new values. */
+static struct cib_draft draft_devices(const struct join *join)
 {
-	auto_free char *text = NULL;
-	size_t size;
-	FILE *to = open_memstream(&text, &size);
+	struct cib_draft draft = draft_begin(NULL);
+	xmlNode *set;
 
-	if (!to)
-		abort();
-	fputs("<cib><configuration><resources>\n", to);
 	for (int i = 0; i < fencing.count; i++)
-		print_device(to, join, &fencing.device[i]);
-	if (join_options.disk) {
-		print_primitive_start(to, "fence-disks", "fence_pill");
-		print_nvpair(to, "fence-disks", "devices", join_options.disk);
-		print_nvpair(to, "fence-disks", "pcmk_host_list", join_names(join, JOIN_WORKERS));
-		if (is_new_pair(join))
-			print_nvpair(to, "fence-disks", "pcmk_delay_base",
-				arena_printf("%s:5s;%s:0s", join->self, join->joining->name));
-		fputs("</instance_attributes></primitive>\n", to);
-	}
-	fputs("</resources><constraints>\n", to);
-	for (int i = 0; i < fencing.count; i++) {
-		const char *target = fencing.device[i].target;
+		add_device(draft.cib, join, &fencing.device[i]);
+	if (!join_options.disk)
+		return draft;
+	set = add_primitive(draft.cib, "fence-disks", "fence_pill");
+	add_parameter(set, "devices", join_options.disk);
+	add_parameter(set, "pcmk_host_list", join_names(join, JOIN_WORKERS));
+	if (is_new_pair(join))
+		add_parameter(set, "pcmk_delay_base",
+			arena_printf("%s:5s;%s:0s", join->self, join->joining->name));
+	return draft;
+}
 
-		fprintf(to,
-			"<rsc_location id=\"fence-%s-elsewhere\" rsc=\"fence-%s\" node=\"%s\" "
-			"score=\"-INFINITY\"/>\n",
-			target, target, target);
-	}
-	fputs("</constraints></configuration></cib>\n", to);
-	fclose(to);
-	return arena_printf("%s", text);
+xmlNode *join_fencing_cib(const struct join *join)
+{
+	const xmlNode *status = xml_child(xmlDocGetRootElement(join->cib), "status");
+	xmlNode *cib = draft_begin(join->future.cib).cib;
+
+	xml_remove_all(cib, "status"); /* the new nodes are no longer off by then */
+	if (status)
+		xml_add_copy(cib, status);
+	draft_merge(cib, draft_devices(join).cib);
+	return cib;
 }
 
 /* The nodes that may have to fence the target. */
@@ -622,7 +624,8 @@ static void plan_sbd_test(struct join *join)
 /* Warns before the confirmation, and again after the long output of the other steps. */
 static void plan_warnings(struct join *join)
 {
-	struct words lines = join_forecast_fencing(join, join_write_devices(join));
+	struct words lines =
+		join_forecast_fencing(join, join_fencing_cib(join), draft_devices(join).cib);
 
 	for (int i = 0; i < lines.count; i++) {
 		cli_report("warning", "%s", lines.word[i]);
@@ -644,7 +647,7 @@ void join_plan_early_fencing(struct join *join)
 /* With fencing enabled, Pacemaker starts nothing unless it has a fence device. */
 static void plan_no_fencing(struct join *join)
 {
-	const xmlNode *cib = join->cib ? xmlDocGetRootElement(join->cib) : NULL;
+	const xmlNode *cib = xmlDocGetRootElement(join->cib);
 
 	if (!cib || (cluster_has_single_node(cib) && !fence_device_next(cib, NULL)))
 		plan_add_commands(&join->plan, join->self, plan_set_fencing(join->cib, false));
@@ -652,6 +655,8 @@ static void plan_no_fencing(struct join *join)
 
 void join_plan_fencing(struct join *join)
 {
+	struct cib_draft devices = draft_devices(join);
+
 	if (join_options.alone) {
 		plan_no_fencing(join);
 		return;
@@ -668,10 +673,7 @@ void join_plan_fencing(struct join *join)
 			arena_printf("checking that the other nodes reach the fence device of %s",
 				device->target);
 	}
-	if (fencing.count || join_options.disk)
-		plan_add_step(
-			&join->plan, join->self, "cibadmin --modify --allow-create --xml-pipe")
-			->input = join_write_devices(join);
+	plan_add_update(&join->plan, draft_take_update(&devices), NULL);
 	/* cibadmin merges, and an agent would prefer the password of an earlier call to the file.
 	 */
 	for (int i = 0; i < fencing.count && !join->is_new_cluster; i++)

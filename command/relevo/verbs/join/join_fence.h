@@ -23,8 +23,8 @@ void join_plan_fencing_files(struct join *join);
 void join_plan_fencing(struct join *join);
 void join_remove_typed_passwords(void);
 
-/* The fence devices that this command adds, as a <cib>. */
-const char *join_write_devices(struct join *join);
+/* A copy of the planned CIB, with the fence devices that this command adds. */
+xmlNode *join_fencing_cib(const struct join *join);
 bool join_adds_devices(void);
 
 /* Enables fencing in a cluster of one host, before Corosync learns of another. */

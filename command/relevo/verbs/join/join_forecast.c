@@ -7,8 +7,6 @@
 
 #include <libxml/tree.h>
 #include <stdbool.h>
-#include <string.h>
-#include <strings.h>
 
 #include "base/xml.h"
 #include "cib/cib.h"
@@ -19,61 +17,14 @@
 #include "cluster/cib_draft.h"
 #include "remote/watchdog_levels.h"
 #include "verbs/join/join_context.h"
-#include "verbs/join/join_future.h"
 
 #define LEVEL_TOOLS "with crm configure edit or pcs stonith level"
-
-static void add_node(xmlNode *configuration, const char *name)
-{
-	xmlNode *nodes = xml_child(configuration, "nodes"), *node;
-
-	if (!nodes)
-		nodes = xmlNewChild(configuration, NULL, BAD_CAST "nodes", NULL);
-	xml_each (known, nodes, "node")
-		if (strcasecmp(xml_get(known, "uname"), name) == 0)
-			return;
-	node = xmlNewChild(nodes, NULL, BAD_CAST "node", NULL);
-	xmlSetProp(node, BAD_CAST "id", BAD_CAST name);
-	xmlSetProp(node, BAD_CAST "uname", BAD_CAST name);
-}
-
-static void remove_watchdog_wait(xmlNode *configuration, const char *option)
-{
-	xml_each (set, xml_child(configuration, "crm_config"), "cluster_property_set")
-		xml_each (pair, set, "nvpair")
-			if (xml_is(pair, "name", option))
-				xmlSetProp((xmlNode *)pair, BAD_CAST "value", BAD_CAST "0");
-}
 
 /* True if the join writes or removes the levels of watchdog fencing, or has written them before. */
 static bool manages_watchdog(const struct join *join)
 {
 	return join->watchdog.is_chosen ||
 	       (join->cib && watchdog_levels_exist(xmlDocGetRootElement(join->cib)));
-}
-
-/* The CIB after the join, without the watchdog fencing that it manages; for xmlFreeDoc(). */
-static xmlDoc *build_cib(const struct join *join, const char *devices)
-{
-	xmlDoc *added = xml_read(devices, strlen(devices)), *cib;
-	xmlNode *configuration;
-
-	if (!added)
-		return NULL;
-	cib = xmlCopyDoc(join->cib ? join->cib : added, 1);
-	draft_merge(xmlDocGetRootElement(cib), xmlDocGetRootElement(added));
-	xmlFreeDoc(added);
-	configuration = xml_child(xmlDocGetRootElement(cib), "configuration");
-	for (int i = 0; i < join->count; i++)
-		if (join->host[i].is_node)
-			add_node(configuration, join->host[i].name);
-	if (join->cib && manages_watchdog(join)) {
-		watchdog_levels_remove(cib);
-		remove_watchdog_wait(
-			configuration, cib_fencing_option(xmlDocGetRootElement(join->cib),
-					       CIB_FENCING_WATCHDOG_TIMEOUT));
-	}
-	return cib;
 }
 
 /* True if the fencer may choose levels for the node that do not have the device. */
@@ -101,13 +52,12 @@ static bool watchdog_helps(const struct join *join, const struct fence_prospect 
 }
 
 static void check_node(const struct join *join, const struct fence_scenario *question,
-	const char *devices, struct words *lines)
+	const xmlNode *devices, struct words *lines)
 {
 	struct fence_prospect answer = fence_forecast(question);
 	const char *node = question->node, *device = arena_printf("fence-%s", node);
 
-	if (strstr(devices, arena_printf("<primitive id=\"%s\"", device)) &&
-		levels_omit(question->cib, node, device))
+	if (cib_find_primitive(devices, device) && levels_omit(question->cib, node, device))
 		words_add(lines,
 			arena_printf(
 				"fence device '%s' will not be used, because the fencing levels of '%s' do not have it (add it " LEVEL_TOOLS
@@ -126,21 +76,19 @@ static void check_node(const struct join *join, const struct fence_scenario *que
 				     : "correct the device, and check it with relevo doctor"));
 }
 
-struct words join_forecast_fencing(const struct join *join, const char *devices)
+struct words join_forecast_fencing(const struct join *join, xmlNode *cib, const xmlNode *devices)
 {
-	xmlDoc *document = build_cib(join, devices);
 	struct words lines = { 0 };
-	const xmlNode *cib;
 
-	if (!document)
-		return lines;
-	cib = xmlDocGetRootElement(document);
+	if (join->cib && manages_watchdog(join)) { /* watchdog_helps() accounts for the watchdog */
+		watchdog_levels_remove(cib->doc);
+		draft_set_property(cib, cib_fencing_option(cib, CIB_FENCING_WATCHDOG_TIMEOUT), "0");
+	}
 	cib_each_node (node, cib)
 		if (!xml_is(node, "type", "remote"))
 			check_node(join,
 				&(struct fence_scenario){
 					.cib = cib, .node = xml_get(node, "uname") },
 				devices, &lines);
-	xmlFreeDoc(document);
 	return lines;
 }

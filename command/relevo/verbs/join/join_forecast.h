@@ -6,7 +6,7 @@
 #include "cli/words.h"
 #include "verbs/join/join_context.h"
 
-/* A line for each thing that remains to be done. `devices` is the <cib> that the join merges in. */
-struct words join_forecast_fencing(const struct join *join, const char *devices);
+/* A line for each thing that remains to be done. `cib`, which is edited, includes `devices`. */
+struct words join_forecast_fencing(const struct join *join, xmlNode *cib, const xmlNode *devices);
 
 #endif

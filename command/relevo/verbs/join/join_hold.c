@@ -28,8 +28,8 @@ static void check_node(
 	struct plan_check *check;
 
 	for (int i = 0; i < held.count; i++) {
-		const char *checksum = survey_checksum(survey, node,
-			cib_find_primitive(xmlDocGetRootElement(join->future), held.word[i]));
+		const char *checksum = survey_checksum(
+			survey, node, cib_find_primitive(join->future.cib, held.word[i]));
 
 		if (checksum)
 			words_add(&checksums, checksum);

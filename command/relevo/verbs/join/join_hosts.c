@@ -39,13 +39,12 @@
 #define FOR_QNETD    "corosync-qnetd:corosync-qnetd "
 #define FOR_SBD      "sbd:sbd "
 
-/* Copies the first line of a part of a host's reply. */
-static void copy_line(const struct join_host *host, const char *name, char *ret, size_t size)
+/* The first line of a part of a host's reply. */
+static const char *read_line(const struct join_host *host, const char *name)
 {
-	size_t length;
-	const char *part = reply_part(host->reply, name, &length);
+	const char *part = reply_text(host->reply, name);
 
-	snprintf(ret, size, "%.*s", (int)strcspn(part, "\n\1"), length ? part : "");
+	return arena_printf("%.*s", (int)strcspn(part, "\n"), part);
 }
 
 /*
@@ -66,26 +65,21 @@ static bool is_default_conf(const char *conf)
 /* An existing node counts as a VM host if it has libvirt, or has a DRBD replica. */
 static bool can_run_guests(const struct join *join, const struct join_host *host)
 {
-	size_t size;
-	const char *part = reply_part(host->reply, "lacks", &size);
-	const char *lacks = memmem(part, size, "libvirtd:", 9);
-	auto_free char *word = NULL;
+	const char *lacks = strstr(reply_text(host->reply, "lacks"), "libvirtd:");
 
 	if (host->was_member &&
 		join_is_quorum_node(cib_node_by_name(xmlDocGetRootElement(join->cib), host->name)))
 		return false;
 	if (!host->was_member || !host->runs_guests || !lacks)
 		return host->runs_guests;
-	part = reply_part(join->local->reply, "peers", &size);
-	if (asprintf(&word, "on %s\n", host->uname) < 0)
-		abort();
-	return memmem(part, size, word, strlen(word));
+	return strstr(
+		reply_text(join->local->reply, "peers"), arena_printf("on %s\n", host->uname));
 }
 
 /* A VM host runs the cluster's load balancers unless there are directors. */
 static bool needs_haproxy(const struct join *join, const struct join_host *host)
 {
-	const xmlNode *cib = join->cib ? xmlDocGetRootElement(join->cib) : NULL;
+	const xmlNode *cib = xmlDocGetRootElement(join->cib);
 
 	if (!cib || !host->is_new || !cib_next_of_agent(cib, balancer_agents, NULL))
 		return false;
@@ -110,10 +104,7 @@ static const char *list_required_programs(const struct join *join, const struct 
 /* This comes before the advice to install libvirt, because its package starts it. */
 static enum exit_code check_xendomains(const struct join_host *host)
 {
-	size_t size;
-
-	reply_part(host->reply, "xendomains", &size);
-	if (!size || !host->runs_guests)
+	if (!*reply_text(host->reply, "xendomains") || !host->runs_guests)
 		return EXIT_OK;
 	return cli_error(0, "shut them down first, also before you install libvirt",
 		"nothing was done: libvirtd's start would stop xendomains on '%s', and so all VMs there",
@@ -122,9 +113,8 @@ static enum exit_code check_xendomains(const struct join_host *host)
 
 static enum exit_code check_modular_libvirt(const struct join_host *host)
 {
-	char daemon[32];
+	const char *daemon = read_line(host, "modular");
 
-	copy_line(host, "modular", daemon, sizeof(daemon));
 	if (!*daemon || !host->runs_guests)
 		return EXIT_OK;
 	return cli_error(0, "switch it to libvirtd first: see docs/platforms.md",
@@ -134,57 +124,46 @@ static enum exit_code check_modular_libvirt(const struct join_host *host)
 
 static enum exit_code check_packages(const struct join *join, const struct join_host *host)
 {
-	char list[NAME_LIST_MAX] = "", word[128];
-	size_t size;
-	const char *part = reply_part(host->reply, "lacks", &size), *end = part + size;
-	const char *wanted = list_required_programs(join, host);
+	const struct words lacks = reply_lines(host->reply, "lacks");
+	const struct words *wanted = words_split(arena_printf("%s%s",
+		list_required_programs(join, host), join_needs_sbd(join, host) ? FOR_SBD : ""));
+	struct words packages = { 0 };
 
-	for (; part < end && sscanf(part, "%127s", word) == 1; part += strcspn(part, "\n") + 1) {
-		char *package = strchr(word, ':');
-		auto_free char *entry = NULL;
+	for (int i = 0; i < lacks.count; i++) {
+		const char *colon = strchr(lacks.word[i], ':');
 
-		if (!package || asprintf(&entry, "%s ", word) < 0 ||
-			!(strcmp(entry, FOR_SBD) == 0 ? join_needs_sbd(join, host)
-						      : strstr(wanted, entry) != NULL))
-			continue;
-		*package++ = '\0';
-		if (!strstr(list, package))
-			name_list_add(list, "apt-get install -y ", package);
+		if (colon && words_contain(wanted, lacks.word[i]) &&
+			!words_contain(&packages, colon + 1))
+			words_add(&packages, colon + 1);
 	}
-	for (char *comma = list; (comma = strstr(comma, ", "));)
-		memmove(comma, comma + 1, strlen(comma));
-	return *list ? cli_error(0, list, "'%s' lacks packages", host->name) : EXIT_OK;
+	if (!packages.count)
+		return EXIT_OK;
+	return cli_error(0, arena_printf("apt-get install -y %s", words_join(&packages, " ")),
+		"'%s' lacks packages", host->name);
 }
 
 const char *join_tls_uri(const struct join_host *host)
 {
-	char uri[32];
+	const char *uri = read_line(host, "uri");
 
-	copy_line(host, "uri", uri, sizeof(uri));
 	return arena_printf("%.*s+tls://%s/system", (int)strcspn(uri, ":"), uri, host->name);
 }
 
 bool join_has_address(const struct join_host *host, const char *address)
 {
-	size_t size;
-	const char *part = reply_part(host->reply, "addresses", &size);
-	auto_free char *word = NULL;
+
 	struct prefix prefix;
 
 	if (prefix_parse(address, &prefix) < 0) /* a host name */
 		return true;
-	if (asprintf(&word, " %s/", address) < 0)
-		abort();
-	return memmem(part, size, word, strlen(word));
+	return strstr(reply_text(host->reply, "addresses"), arena_printf(" %s/", address));
 }
 
 /* True if the host's corosync.conf lists this host. */
 static bool lists_this_host(const struct join *join, const struct join_host *host)
 {
 	struct corosync_node hosts[PLAN_HOSTS];
-	size_t size;
-	const char *part = reply_part(host->reply, "ring", &size);
-	auto_free char *conf = strndup(part, size);
+	const char *conf = reply_text(host->reply, "ring");
 	int count = corosync_conf_hosts(conf, hosts, PLAN_HOSTS);
 
 	for (int i = 0; i < count; i++)
@@ -196,16 +175,14 @@ static bool lists_this_host(const struct join *join, const struct join_host *hos
 /* A replacement must have the addresses of the old host, and must run nothing. */
 static enum exit_code check_replacement(const struct join *join, const struct join_host *host)
 {
-	char guests[32], runs[32];
+	const char *guests = read_line(host, "guests"), *runs = read_line(host, "runs");
 
 	if (!join->is_replacement || host != join->joining)
 		return EXIT_OK;
-	copy_line(host, "runs", runs, sizeof(runs));
 	if (join->needs_confirmation && *runs && lists_this_host(join, host))
 		return cli_error(0, "is UDP port 5405 open between them?",
 			"nothing was done: '%s' is not off: pacemaker runs there, in this cluster",
 			host->name);
-	copy_line(host, "guests", guests, sizeof(guests));
 	if (atoi(guests) > 0)
 		return cli_error(0, "stop them there, or fence the host",
 			"nothing was done: '%s' is not off, %s guests or DRBD resources are in use there",
@@ -247,13 +224,10 @@ static const char *advise_on_other_cluster(const struct join *join, const struct
  */
 static enum exit_code check_cluster_conf(const struct join *join, const struct join_host *host)
 {
-	size_t size;
-	const char *part = reply_part(host->reply, "ring", &size);
-	auto_free char *conf = strndup(part, size);
-	char resources[32];
+	const char *conf = reply_text(host->reply, "ring");
+	const char *resources = read_line(host, "resources");
 	bool is_default = is_default_conf(conf);
 
-	copy_line(host, "resources", resources, sizeof(resources));
 	if (host == join->local)
 		return is_default && atoi(resources) > 0
 			       ? cli_error(0,
@@ -386,11 +360,9 @@ static void read_ssh_addresses(struct join *join)
 {
 	for (int i = 0; i < join->count; i++) {
 		struct join_host *host = &join->host[i];
-		char line[512];
 
-		copy_line(host, "from", line, sizeof(line));
-		if (host == join->local ||
-			sscanf(line, "%255s %*s %255s", host->ssh_source, host->ssh_address) != 2)
+		if (host == join->local || sscanf(read_line(host, "from"), "%255s %*s %255s",
+						   host->ssh_source, host->ssh_address) != 2)
 			continue;
 		if (!*join->local->ssh_address)
 			strcpy(join->local->ssh_address, host->ssh_source);
@@ -466,10 +438,10 @@ static enum exit_code find_own_link(struct join_host *host)
 {
 	size_t size;
 	const char *part = reply_part(host->reply, "addresses", &size), *end = part + size;
-	char text[64], uplink[64], interface[64];
+	const char *uplink = read_line(host, "uplink");
+	char text[64], interface[64];
 	int best = -1;
 
-	copy_line(host, "uplink", uplink, sizeof(uplink));
 	for (; part < end; part += strcspn(part, "\n") + 1) {
 		struct prefix address;
 		int rank;
@@ -544,6 +516,18 @@ static enum exit_code check_distinct(const struct join *join)
 	return EXIT_OK;
 }
 
+/* A new node gets the letter case of its host name. The user decides whether it has a domain. */
+static const char *spell_new_node(const struct join_host *host)
+{
+	int length = (int)strcspn(host->uname, ".");
+
+	if (host_name_equal(host->name, host->uname))
+		return host->uname;
+	if (!host_name_matches(host->name, host->uname))
+		return host->name;
+	return arena_printf("%.*s%s", length, host->uname, host->name + length);
+}
+
 enum exit_code join_read_hosts(struct join *join, const struct deadline *deadline)
 {
 	const char *hosts[JOIN_HOSTS];
@@ -562,8 +546,11 @@ enum exit_code join_read_hosts(struct join *join, const struct deadline *deadlin
 		host->reply = calls[i].text;
 		if (code != EXIT_OK)
 			continue;
-		copy_line(host, "uname", host->uname, sizeof(host->uname));
-		copy_line(host, "canonical", host->canonical, sizeof(host->canonical));
+		snprintf(host->uname, sizeof(host->uname), "%s", read_line(host, "uname"));
+		snprintf(host->canonical, sizeof(host->canonical), "%s",
+			read_line(host, "canonical"));
+		if (host->is_node && !host->was_member)
+			host->name = spell_new_node(host);
 	}
 	for (int i = 0; i < join->count && code == EXIT_OK; i++) {
 		join->host[i].runs_guests = can_run_guests(join, &join->host[i]);

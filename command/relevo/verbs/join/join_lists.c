@@ -25,6 +25,8 @@
 #include "guest/host_list.h"
 #include "guest/host_vacancy.h"
 #include "guest/vm_needs.h"
+#include "remote/cib_steps.h"
+#include "remote/reply.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "verbs/join/join_future.h"
@@ -246,10 +248,10 @@ static void choose_kind(const struct join *join, const struct survey *survey, co
 static void add_questions(struct words *questions, const char *kind, const struct words *paths)
 {
 	for (int i = 0; i < paths->count; i++)
-		words_add(questions, arena_printf("%s %s\n", kind, paths->word[i]));
+		words_add(questions, arena_printf("%s - %s\n", kind, paths->word[i]));
 }
 
-/* The input lines of relevo_list_present_paths on a list's source, or on one of its banned hosts.
+/* The input lines of relevo_check_needs on a list's source, or on one of its banned hosts.
  */
 static struct words list_questions(
 	const struct survey *survey, const struct new_list *list, const struct survey_node *node)
@@ -273,15 +275,14 @@ static struct words list_questions(
 	return questions;
 }
 
-/* Returns the questions of all lists that a node confirms, each after a newline. */
+/* Returns the reply to the questions of all lists. */
 static const char *ask_node(const struct join *join, const struct survey *survey,
 	const struct survey_node *node, const struct new_list *first)
 {
-	struct host_call call = { .host = node->name,
-		.commands = shell_command("relevo_list_present_paths"),
-		.input = "" };
+	struct host_call call = {
+		.host = node->name, .commands = shell_command("relevo_check_needs"), .input = ""
+	};
 	struct deadline deadline = deadline_in(QUERY_MS);
-	const char *answers;
 
 	for (const struct new_list *list = first; list; list = list->next) {
 		const struct words questions = list_questions(survey, list, node);
@@ -292,12 +293,10 @@ static const char *ask_node(const struct join *join, const struct survey *survey
 	if (!*call.input)
 		return "";
 	host_call_all(join->self, &call, 1, &deadline);
-	answers = arena_printf("\n%s", call.text);
-	free(call.text);
 	if (call.status != 0)
 		lists.failure = arena_printf(
 			"'%s' does not report its file systems: %s", node->name, call.why);
-	return answers;
+	return arena_own(call.text);
 }
 
 /* Decides what depends on the files of a node: the kind of a list, and its banned hosts. */
@@ -305,13 +304,15 @@ static void check_files(const struct join *join, const struct survey *survey,
 	const struct survey_node *node, struct new_list *first)
 {
 	const char *answers = ask_node(join, survey, node, first);
+	int number = 0;
 
 	for (struct new_list *list = first; list; list = list->next) {
 		const struct words questions = list_questions(survey, list, node);
 		bool holds = true;
 
 		for (int i = 0; i < questions.count; i++)
-			holds = holds && strstr(answers, arena_printf("\n%s", questions.word[i]));
+			holds &= strncmp(reply_text(answers, arena_printf("need-%d", number++)),
+					 "0\n", 2) == 0;
 		if (list->source == node)
 			list->is_pool &= holds;
 		if (!words_contain(&list->banned, node->name))
@@ -385,19 +386,21 @@ const char *join_ban_id(const xmlNode *vm, const xmlNode *node, enum join_ban ki
 		xml_get(node, "id"), kind == JOIN_BAN_ZONE ? ".zone" : "");
 }
 
-void join_write_ban(
-	xmlNode *constraints, const xmlNode *vm, const xmlNode *node, enum join_ban kind)
+void join_write_ban(struct join *join, const xmlNode *vm, const xmlNode *node, enum join_ban kind)
 {
-	xml_add(constraints, "rsc_location", "id", join_ban_id(vm, node, kind), "rsc",
-		xml_get(cib_top(vm), "id"), "node", xml_get(node, "uname"), "score", "-INFINITY",
-		"resource-discovery", "never", NULL);
+	xmlNode *ban = draft_ensure(draft_section(join->future.cib, "constraints"), "rsc_location",
+		join_ban_id(vm, node, kind));
+
+	xml_set(ban, "rsc", xml_get(cib_top(vm), "id"));
+	xml_set(ban, "node", xml_get(node, "uname"));
+	xml_set(ban, "score", "-INFINITY");
+	xml_set(ban, "resource-discovery", "never");
 }
 
 /* A replaced host stays in the lists, because a fixed list could not tell that it belongs there. */
-static void ban_replaced_host(struct join *join, xmlNode *constraints)
+static void ban_replaced_host(struct join *join)
 {
-	xmlDoc *lasting = join_lasting_cib(join->future);
-	const xmlNode *cib = xmlDocGetRootElement(lasting);
+	const xmlNode *cib = join_lasting_cib(join->future.cib);
 	const xmlNode *node = cib_node_by_name(cib, join->joining->name);
 	const char *host = join->joining->name;
 
@@ -407,32 +410,25 @@ static void ban_replaced_host(struct join *join, xmlNode *constraints)
 		if (*survey_definition_path(vm) && !vm_needs_other_resources(vm) &&
 			join_is_listed(list, host) &&
 			(node_verdict(vm, host) != NODE_BANNED || join_is_in_zone(list, host)))
-			join_write_ban(constraints, vm, node, JOIN_BAN_REPLACED);
+			join_write_ban(join, vm, node, JOIN_BAN_REPLACED);
 	}
-	xmlFreeDoc(lasting);
 }
 
 enum exit_code join_check_lists(struct join *join, const struct survey *survey)
 {
-	xmlDoc *lasting = join_lasting_cib(join->future), *before = xmlCopyDoc(join->future, 1);
-	xmlDoc *update = join_new_update();
-	xmlNode *constraints = join_section(update, "constraints");
+	xmlNode *cib = join->future.cib;
 	const char *disruption = NULL;
 
-	for (const struct new_list *list =
-			find_missing_lists(join, survey, xmlDocGetRootElement(lasting));
+	for (const struct new_list *list = find_missing_lists(join, survey, join_lasting_cib(cib));
 		list; list = list->next, lists.count++)
-		host_list_write(constraints, xml_get(list->top, "id"),
+		host_list_write(draft_section(cib, "constraints"), xml_get(list->top, "id"),
 			list->is_pool ? HOST_LIST_POOL : HOST_LIST_FIXED, &list->hosts);
-	draft_merge(xmlDocGetRootElement(join->future), xmlDocGetRootElement(update));
 	if (lists.count)
 		disruption = lists.failure ? lists.failure
-					   : join_find_disruption(before, join->future, false);
+					   : join_find_disruption(join->future.base, cib, false);
 	if (join->is_replacement && survey_find(survey, join->joining->name)->is_vm_host)
-		ban_replaced_host(join, constraints);
-	lists.update = join_apply_update(join, update);
-	xmlFreeDoc(lasting);
-	xmlFreeDoc(before);
+		ban_replaced_host(join);
+	lists.update = draft_take_update(&join->future);
 	if (!disruption)
 		return EXIT_OK;
 	return cli_error(0, "relevo doctor shows what a host lacks",
@@ -449,5 +445,6 @@ void join_describe_lists(void)
 
 void join_plan_lists(struct join *join)
 {
-	join_plan_update(join, lists.update, "restricting the VMs to the hosts that are prepared");
+	plan_add_update(
+		&join->plan, lists.update, "restricting the VMs to the hosts that are prepared");
 }

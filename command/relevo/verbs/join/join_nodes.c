@@ -16,6 +16,7 @@
 #include "cluster/constraints.h"
 #include "cluster/memory_use.h"
 #include "guest/vm_needs.h"
+#include "remote/cib_steps.h"
 #include "verbs/join/join_future.h"
 #include "verbs/join/join_roles.h"
 #include "verbs/join/join_zone.h"
@@ -61,23 +62,11 @@ enum exit_code join_check_node_options(void)
 	return EXIT_OK;
 }
 
-static void add_pair(xmlNode *entry, const char *sets, const char *set_id, const char *id,
-	const char *name, const char *value)
-{
-	xmlNode *set = xml_child(entry, sets);
-
-	while (set && !xml_is(set, "id", set_id))
-		set = xml_next(set, sets);
-	xml_add(set ? set : xml_add(entry, sets, "id", set_id, NULL), "nvpair", "id", id, "name",
-		name, "value", value, NULL);
-}
-
 /*
- * Adds a value to the update of a <node>, unless the node has it. Existing entries are changed, and
- * new ones get the ids of crm_attribute. Returns true for a change.
+ * Sets a value of a <node>. Existing entries are changed, and new ones get the ids of
+ * crm_attribute. Returns true for a change.
  */
-static bool set_value(
-	xmlNode *entry, const xmlNode *node, const char *sets, const char *name, const char *value)
+static bool set_value(xmlNode *node, const char *sets, const char *name, const char *value)
 {
 	const char *old = cib_option(node, sets, name);
 	const char *set_id = arena_printf("nodes-%s%s", xml_get(node, "id"),
@@ -89,12 +78,12 @@ static bool set_value(
 	xml_each (set, node, sets)
 		xml_each (pair, set, "nvpair")
 			if (xml_is(pair, "name", name)) {
-				add_pair(entry, sets, xml_get(set, "id"), xml_get(pair, "id"), name,
-					value);
+				xml_set((xmlNode *)pair, "value", value);
 				exists = true;
 			}
 	if (!exists)
-		add_pair(entry, sets, set_id, arena_printf("%s-%s", set_id, name), name, value);
+		xml_add(draft_ensure(node, sets, set_id), "nvpair", "id",
+			arena_printf("%s-%s", set_id, name), "name", name, "value", value, NULL);
 	return true;
 }
 
@@ -105,11 +94,10 @@ static bool takes_options(const struct join *join, const struct survey_node *nod
 	       (node->host->is_named || (join->is_new_cluster && node->host == join->local));
 }
 
-static bool set_utilization(
-	const struct join *join, const struct survey_node *node, const xmlNode *old, xmlNode *entry)
+static bool set_utilization(const struct join *join, const struct survey_node *node, xmlNode *entry)
 {
 	static const char *const unlimited[] = { "cpu", "hv_memory" };
-	long long memory = cib_memory(old);
+	long long memory = cib_memory(entry);
 	char size[24];
 
 	if (nodes.memory && takes_options(join, node))
@@ -125,36 +113,33 @@ static bool set_utilization(
 			"'%s' has only %s of memory, which is less than its VMs may use",
 			node->name, format_bytes(size, node->memory << 20));
 	for (size_t i = 0; i < ARRAY_SIZE(unlimited); i++)
-		if (!cib_option(old, "utilization", unlimited[i]))
-			set_value(entry, old, "utilization", unlimited[i], UNLIMITED);
-	return memory != cib_memory(old) &&
-	       set_value(entry, old, "utilization", "host_memory", arena_printf("%lld", memory));
+		if (!cib_option(entry, "utilization", unlimited[i]))
+			set_value(entry, "utilization", unlimited[i], UNLIMITED);
+	return memory != cib_memory(entry) &&
+	       set_value(entry, "utilization", "host_memory", arena_printf("%lld", memory));
 }
 
 /* Returns true if something changes that the user should see. */
-static bool update_node(const struct join *join, const struct survey_node *node, xmlNode *entry)
+static bool update_node(const struct join *join, const struct survey_node *node)
 {
 	static const char sets[] = "instance_attributes";
-	const xmlNode *old = cib_node_by_name(xmlDocGetRootElement(join->future), node->name);
+	xmlNode *entry = (xmlNode *)cib_node_by_name(join->future.cib, node->name);
 	bool changes = false;
 
-	xml_set(entry, "id", xml_get(old, "id"));
-	xml_set(entry, "uname", xml_get(old, "uname"));
-	if (node->host && node->host == join->quorum_host && cib_memory(old) < 0)
-		set_value(entry, old, sets, JOIN_QUORUM_ATTRIBUTE, "true");
+	if (node->host && node->host == join->quorum_host && cib_memory(entry) < 0)
+		set_value(entry, sets, JOIN_QUORUM_ATTRIBUTE, "true");
 	if (node->host && node->host->is_director)
-		set_value(entry, old, sets, "role", JOIN_ROLE_BALANCER);
+		set_value(entry, sets, "role", JOIN_ROLE_BALANCER);
 	if (node->is_vm_host)
-		changes = set_utilization(join, node, old, entry);
+		changes = set_utilization(join, node, entry);
 	if (!takes_options(join, node))
 		return changes;
-	changes |= set_value(entry, old, sets, "zone", join_options.zone);
+	changes |= set_value(entry, sets, "zone", join_options.zone);
 	if (!node->host->is_named)
 		return changes;
-	changes |= set_value(entry, old, sets, "site", join_options.site);
-	if (join_options.spare || (join_options.no_spare && cib_is_spare(old)))
-		changes |=
-			set_value(entry, old, sets, "spare", join_options.spare ? "true" : "false");
+	changes |= set_value(entry, sets, "site", join_options.site);
+	if (join_options.spare || (join_options.no_spare && cib_is_spare(entry)))
+		changes |= set_value(entry, sets, "spare", join_options.spare ? "true" : "false");
 	nodes.changes_member |= changes && node->host->was_member;
 	return changes;
 }
@@ -177,22 +162,11 @@ static const char *describe_node(const xmlNode *node)
 
 static void update_nodes(struct join *join, const struct survey *survey)
 {
-	xmlDoc *update = join_new_update();
-	struct words changed = { 0 };
-
-	for (int i = 0; i < survey->count; i++) {
-		xmlNode *entry = xml_add(join_section(update, "nodes"), "node", NULL);
-
-		if (update_node(join, &survey->node[i], entry))
-			words_add(&changed, survey->node[i].name);
-		if (!xml_child(entry, NULL))
-			xml_remove(entry);
-	}
-	nodes.update = join_apply_update(join, update);
-	for (int i = 0; i < changed.count; i++)
-		words_add(&nodes.lines,
-			describe_node(cib_node_by_name(
-				xmlDocGetRootElement(join->future), changed.word[i])));
+	for (int i = 0; i < survey->count; i++)
+		if (update_node(join, &survey->node[i]))
+			words_add(&nodes.lines, describe_node(cib_node_by_name(
+							join->future.cib, survey->node[i].name)));
+	nodes.update = draft_take_update(&join->future);
 }
 
 /* Why a host could no longer run one of its VMs if utilization counted, or NULL. */
@@ -215,43 +189,35 @@ static const char *find_missing_utilization(const xmlNode *cib, const char *host
 /* A pair keeps Pacemaker's default, with which the last host starts all VMs. */
 static void choose_strategy(struct join *join, const struct survey *survey)
 {
-	const xmlNode *cib = xmlDocGetRootElement(join->future);
-	xmlDoc *update, *after, *lasting;
+	const xmlNode *cib = join->future.cib;
+	const xmlNode *lasting;
+	struct cib_draft draft;
 	int count = 0;
 
 	for (int i = 0; i < survey->count; i++)
 		count += survey->node[i].is_vm_host;
 	if (count < BALANCED_LEAST_HOSTS || *cib_property(cib, "placement-strategy"))
 		return;
-	lasting = join_lasting_cib(join->future);
+	lasting = join_lasting_cib(cib);
 	for (int i = 0; i < survey->count && !nodes.unbalanced; i++)
 		if (survey->node[i].is_vm_host)
-			nodes.unbalanced = find_missing_utilization(
-				xmlDocGetRootElement(lasting), survey->node[i].name);
-	xmlFreeDoc(lasting);
+			nodes.unbalanced = find_missing_utilization(lasting, survey->node[i].name);
 	if (nodes.unbalanced)
 		return;
-	update = join_new_update();
-	xml_add(xml_add(join_section(update, "crm_config"), "cluster_property_set", "id",
-			"cib-bootstrap-options", NULL),
-		"nvpair", "id", "cib-bootstrap-options-placement-strategy", "name",
-		"placement-strategy", "value", "balanced", NULL);
-	after = xmlCopyDoc(join->future, 1);
-	draft_merge(xmlDocGetRootElement(after), xmlDocGetRootElement(update));
+	draft = draft_begin(cib);
+	draft_set_property(draft.cib, "placement-strategy", "balanced");
 	if (cib_next_primitive(cib, NULL))
-		nodes.unbalanced = join_find_disruption(join->future, after, false);
-	xmlFreeDoc(after);
+		nodes.unbalanced = join_find_disruption(cib, draft.cib, false);
 	if (nodes.unbalanced)
-		xmlFreeDoc(update);
-	else
-		nodes.strategy = join_apply_update(join, update);
+		return;
+	nodes.strategy = draft_take_update(&draft);
+	join->future = draft;
 }
 
 static bool may_become_vm_host(const struct join *join, const struct survey_node *node)
 {
 	return survey_has_hypervisor(node) &&
-	       !join_is_quorum_node(
-		       cib_node_by_name(xmlDocGetRootElement(join->future), node->name));
+	       !join_is_quorum_node(cib_node_by_name(join->future.cib, node->name));
 }
 
 static enum exit_code check_roles(const struct join *join, const struct survey *survey)
@@ -284,7 +250,7 @@ static enum exit_code check_roles(const struct join *join, const struct survey *
 
 enum exit_code join_check_nodes(struct join *join, const struct survey *survey)
 {
-	xmlDoc *before = xmlCopyDoc(join->future, 1);
+	const xmlNode *before = join->future.base;
 	enum exit_code code = check_roles(join, survey);
 	const char *disruption = NULL;
 
@@ -293,8 +259,7 @@ enum exit_code join_check_nodes(struct join *join, const struct survey *survey)
 		code = join_check_zones(join, before);
 	}
 	if (code == EXIT_OK && nodes.changes_member)
-		disruption = join_find_disruption(before, join->future, true);
-	xmlFreeDoc(before);
+		disruption = join_find_disruption(before, join->future.cib, true);
 	if (disruption)
 		return cli_error(0, "move VMs to other hosts first, or choose another value",
 			"nothing was done: with these settings, %s", disruption);
@@ -314,8 +279,8 @@ void join_describe_nodes(void)
 void join_plan_nodes(struct join *join)
 {
 	join_plan_zones(join);
-	join_plan_update(join, nodes.update, NULL);
-	join_plan_update(join, nodes.strategy, NULL);
+	plan_add_update(&join->plan, nodes.update, NULL);
+	plan_add_update(&join->plan, nodes.strategy, NULL);
 	if (nodes.unbalanced)
 		plan_add_step(&join->plan, join->self, "echo warning: %s",
 			arena_printf(

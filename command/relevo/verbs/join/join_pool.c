@@ -55,23 +55,22 @@ static struct {
 } pool;
 
 /* Adds a host to a resource's list in `trial`, a copy of the CIB. Returns the constraints. */
-static const char *extend_list(xmlDoc *trial, const xmlNode *list, const xmlNode *node)
+static const char *extend_list(xmlNode *trial, const xmlNode *list, const xmlNode *node)
 {
 	const char *id = xml_get(list, "rsc"), *host = xml_get(node, "uname"), *text = "";
-	xmlDoc *update = join_new_update();
-	xmlNode *constraints = join_section(update, "constraints");
+	xmlNode *update = draft_begin(NULL).cib,
+		*constraints = draft_section(update, "constraints");
 	struct words hosts = { 0 };
 
 	words_add(&hosts, host);
 	host_list_write(constraints, id, host_list_kind(list), &hosts);
-	if (cib_is_opt_in(xmlDocGetRootElement(trial)))
+	if (cib_is_opt_in(trial))
 		xml_add(constraints, "rsc_location", "id",
 			arena_printf("%s.may-run-on.%s", id, xml_get(node, "id")), "rsc", id,
 			"node", host, "score", "0", NULL);
 	xml_each (constraint, constraints, NULL)
 		text = arena_printf("%s%s", text, xml_dump(constraint, false));
-	draft_merge(xmlDocGetRootElement(trial), xmlDocGetRootElement(update));
-	xmlFreeDoc(update);
+	draft_merge(trial, update);
 	return text;
 }
 
@@ -285,23 +284,16 @@ static const xmlNode *find_vacancy(
 	return vacancy;
 }
 
-static bool is_banned(const struct join *join, const char *id)
-{
-	xml_each (ban, join_section(join->future, "constraints"), "rsc_location")
-		if (xml_is(ban, "id", id))
-			return true;
-	return false;
-}
-
 /* The id of a ban that the host's preparation ends, or NULL. */
 static const char *find_ban(const struct join *join, const xmlNode *primitive, const xmlNode *node)
 {
+	const xmlNode *bans = draft_section(join->future.cib, "constraints");
 	const char *id = join_ban_id(primitive, node, JOIN_BAN_REPLACED);
 
-	if (is_banned(join, id))
+	if (draft_child(bans, id))
 		return id;
 	id = join_ban_id(primitive, node, JOIN_BAN_ZONE);
-	return is_banned(join, id) &&
+	return draft_child(bans, id) &&
 			       join_is_in_zone(host_list_find(primitive), xml_get(node, "uname"))
 		       ? id
 		       : NULL;
@@ -320,10 +312,10 @@ static void warn_of_utilization(const xmlNode *vm, const xmlNode *node)
 
 /* Decides on a VM or a DRBD primitive of join->future. `trial` has no temporary constraints. */
 static void consider(
-	struct join *join, struct target *target, const xmlNode *primitive, xmlDoc *trial)
+	struct join *join, struct target *target, const xmlNode *primitive, xmlNode *trial)
 {
 	const char *host = target->node->name, *id = xml_get(primitive, "id"), *constraints = "";
-	const xmlNode *node = cib_node_by_name(xmlDocGetRootElement(trial), host);
+	const xmlNode *node = cib_node_by_name(trial, host);
 	const xmlNode *list = host_list_find(primitive);
 	bool is_vm = cib_is_agent(primitive, guest_agents);
 	const xmlNode *vacancy = find_vacancy(join, target, primitive);
@@ -344,8 +336,7 @@ static void consider(
 	}
 	if (!*constraints && !(ban && join_is_listed(list, host)))
 		return;
-	if (*constraints &&
-		constraints_forbid(cib_find_primitive(xmlDocGetRootElement(trial), id), host)) {
+	if (*constraints && constraints_forbid(cib_find_primitive(trial, id), host)) {
 		cli_report(
 			"warning", "'%s' cannot run on '%s': a constraint bans it there", id, host);
 		return;
@@ -365,7 +356,7 @@ static void consider(
 
 static void check_target(struct join *join, struct target *target)
 {
-	xmlDoc *trial = join_lasting_cib(join->future);
+	xmlNode *trial = join_lasting_cib(join->future.cib);
 	char *text = NULL;
 	size_t size;
 
@@ -374,19 +365,17 @@ static void check_target(struct join *join, struct target *target)
 	if (!target->table)
 		abort();
 	/* A VM may run only where its DRBD resources may, so these come first. */
-	cib_each_of_agent (mirror, xmlDocGetRootElement(join->future), mirror_agents)
+	cib_each_of_agent (mirror, join->future.cib, mirror_agents)
 		consider(join, target, mirror, trial);
-	cib_each_of_agent (vm, xmlDocGetRootElement(join->future), guest_agents)
+	cib_each_of_agent (vm, join->future.cib, guest_agents)
 		consider(join, target, vm, trial);
 	if (fclose(target->table) != 0)
 		abort();
-	target->input = arena_printf("%s", text);
-	free(text);
+	target->input = arena_own(text);
 	if (target->fixed)
 		cli_report("warning",
 			"these VMs have fixed hosts, and cannot run on '%s':%s (give it a VM's definition and storage, and add it with crm configure edit VM.allowed-hosts)",
 			target->node->name, target->fixed);
-	xmlFreeDoc(trial);
 }
 
 void join_check_pool(struct join *join, const struct survey *survey)
@@ -439,8 +428,7 @@ void join_plan_pool(struct join *join)
 {
 	join_plan_marks(&join->plan);
 	for (int i = 0; i < pool.count; i++) {
-		storage_access_plan_hook(
-			&join->plan, xmlDocGetRootElement(join->future), pool.target[i].node->name);
+		storage_access_plan_hook(&join->plan, join->future.cib, pool.target[i].node->name);
 		if (*pool.target[i].input)
 			plan_target(join, &pool.target[i]);
 	}

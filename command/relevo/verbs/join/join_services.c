@@ -115,12 +115,11 @@ static void plan_passwords(struct join *join)
 /* Then LVM must read DRBD devices, also on the host that is secondary now. */
 static bool has_own_volumes_on_drbd(const struct join *join)
 {
-	size_t size = 0;
-
-	for (int i = 0; i < join->count && !size; i++)
-		reply_part(join->host[i].reply, "stacked", &size);
-	return size || (join->cib && cib_next_of_agent(xmlDocGetRootElement(join->cib),
-					     storage_agents, NULL));
+	for (int i = 0; i < join->count; i++)
+		if (*reply_text(join->host[i].reply, "stacked"))
+			return true;
+	return join->cib &&
+	       cib_next_of_agent(xmlDocGetRootElement(join->cib), storage_agents, NULL);
 }
 
 static void plan_vm_hosts(struct join *join)

@@ -34,10 +34,7 @@ const char *survey_definition_path(const xmlNode *vm)
 
 static bool has_part(const struct survey_node *node, const char *name)
 {
-	size_t size;
-
-	reply_part(node->reply, name, &size);
-	return size;
+	return *reply_text(node->reply, name);
 }
 
 bool survey_has_hypervisor(const struct survey_node *node)
@@ -76,9 +73,8 @@ static bool is_host_of(
  * then got its certificate when another host joined. So the certificate decides only without VMs.
  */
 static bool is_vm_host(const struct join *join, const struct survey *survey,
-	const struct survey_node *node, xmlDoc *lasting)
+	const struct survey_node *node, const xmlNode *cib)
 {
-	const xmlNode *cib = xmlDocGetRootElement(lasting);
 	const xmlNode *entry = cib_node_by_name(cib, node->name);
 	const struct join_host *host = node->host;
 
@@ -107,7 +103,7 @@ static bool is_vm_host(const struct join *join, const struct survey *survey,
 
 static void list_nodes(struct survey *survey, const struct join *join)
 {
-	const xmlNode *cib = xmlDocGetRootElement(join->future);
+	const xmlNode *cib = join->future.cib;
 
 	survey->node = arena_alloc((size_t)cib_count_nodes(cib) * sizeof(*survey->node));
 	cib_each_node (entry, cib) {
@@ -153,11 +149,11 @@ static enum exit_code take_reply(struct survey_node *node, const struct host_cal
 
 enum exit_code survey_read(struct survey *ret, const struct join *join)
 {
-	const xmlNode *cib = xmlDocGetRootElement(join->future);
+	const xmlNode *cib = join->future.cib;
 	struct commands commands = shell_command("relevo_pool_facts");
 	struct deadline deadline = deadline_in(SURVEY_MS);
 	const char *input = list_files(ret, cib);
-	xmlDoc *lasting = join_lasting_cib(join->future);
+	const xmlNode *lasting = join_lasting_cib(cib);
 	enum exit_code code = EXIT_OK;
 	struct host_call *calls;
 	int count = 0;
@@ -184,7 +180,6 @@ enum exit_code survey_read(struct survey *ret, const struct join *join)
 		ret->has_certificate |= has_part(&ret->node[i], "certificate");
 	for (int i = 0; i < ret->count; i++)
 		ret->node[i].is_vm_host = is_vm_host(join, ret, &ret->node[i], lasting);
-	xmlFreeDoc(lasting);
 	return code;
 }
 
@@ -200,12 +195,11 @@ static const char *find_file_part(const struct survey *survey, const struct surv
 	const xmlNode *vm, const char *kind)
 {
 	const char *path = survey_definition_path(vm), *text = "";
-	size_t size = 0;
 
 	for (int i = 0; i < survey->files.count; i++)
 		if (strcmp(survey->files.word[i], path) == 0)
-			text = reply_part(node->reply, arena_printf("%s-%d", kind, i), &size);
-	return size ? arena_printf("%.*s", (int)size, text) : NULL;
+			text = reply_text(node->reply, arena_printf("%s-%d", kind, i));
+	return *text ? text : NULL;
 }
 
 const char *survey_definition(
@@ -222,10 +216,9 @@ const char *survey_checksum(
 
 bool survey_has_seed(const struct survey_node *node, const char *path)
 {
-	size_t size;
-	const char *part = reply_part(node->reply, "seeds", &size);
+	const struct words seeds = reply_lines(node->reply, "seeds");
 
-	return memmem(part, size, arena_printf("%s\n", path), strlen(path) + 1);
+	return words_contain(&seeds, path);
 }
 
 /* True if a <host> of DRBD's configuration is, or may be, that of the node. */

@@ -36,7 +36,7 @@
 
 static const xmlNode *cib_root(const struct join *join)
 {
-	return join->cib ? xmlDocGetRootElement(join->cib) : NULL;
+	return xmlDocGetRootElement(join->cib);
 }
 
 static bool uses_sbd_disks(const struct join *join)
@@ -197,13 +197,12 @@ char *join_adjust_corosync_conf(struct join *join, char *conf)
 /* A line of `watchdog-host facts`, or "". */
 static const char *read_fact(const struct join_host *host, const char *key)
 {
-	size_t size, length = strlen(key);
-	const char *line = reply_part(host->reply, "watchdog", &size), *end = line + size;
+	const struct words lines = reply_lines(host->reply, "watchdog");
+	size_t length = strlen(key);
 
-	for (; line < end; line += strcspn(line, "\n") + 1)
-		if (strncmp(line, key, length) == 0 && line[length] == '=')
-			return arena_printf(
-				"%.*s", (int)strcspn(line + length + 1, "\n"), line + length + 1);
+	for (int i = 0; i < lines.count; i++)
+		if (strncmp(lines.word[i], key, length) == 0 && lines.word[i][length] == '=')
+			return lines.word[i] + length + 1;
 	return "";
 }
 
@@ -356,39 +355,20 @@ void join_plan_watchdog_before(struct join *join)
 		watchdog_plan_quorumd(plan, join->conf, new);
 }
 
-/* The CIB with the fence devices that this command adds, for xmlFreeDoc(). */
-static xmlDoc *build_future_cib(struct join *join)
-{
-	const char *text = join_write_devices(join);
-	xmlDoc *added = xml_read(text, strlen(text)), *cib;
-	xmlNode *resources;
-
-	if (!join->cib)
-		return added;
-	cib = xmlCopyDoc(join->cib, 1);
-	watchdog_levels_remove(cib);
-	resources = xml_child(cib_configuration(xmlDocGetRootElement(cib)), "resources");
-	cib_each_primitive (device, xmlDocGetRootElement(added))
-		if (!cib_find_primitive(xmlDocGetRootElement(cib), xml_get(device, "id")))
-			xmlAddChild(resources, xmlDocCopyNode((xmlNode *)device, cib, 1));
-	xmlFreeDoc(added);
-	return cib;
-}
-
 enum exit_code join_plan_watchdog_after(struct join *join)
 {
 	const struct join_watchdog *state = &join->watchdog;
-	xmlDoc *cib = state->change.wanted ? build_future_cib(join) : NULL;
+	xmlNode *cib = join_fencing_cib(join);
 	enum exit_code code = EXIT_OK;
 
+	watchdog_levels_remove(cib->doc);
 	if (state->restarts)
 		watchdog_plan_resume(&join->plan, &state->change);
 	if (state->is_chosen && state->change.wanted)
-		code = watchdog_plan_arm(&join->plan, &state->change, xmlDocGetRootElement(cib));
+		code = watchdog_plan_arm(&join->plan, &state->change, cib);
 	else if (state->change.wanted && join_adds_devices() &&
 		 watchdog_levels_exist(cib_root(join)))
-		code = watchdog_plan_levels(&join->plan, xmlDocGetRootElement(cib));
-	xmlFreeDoc(cib);
+		code = watchdog_plan_levels(&join->plan, cib);
 	if (state->restarts)
 		watchdog_plan_end(&join->plan);
 	return code;

@@ -20,7 +20,7 @@ static bool is_set_up(const struct survey_node *node)
 static bool share_zone(
 	const struct join *join, const struct survey_node *node, const struct survey_node *other)
 {
-	const xmlNode *cib = xmlDocGetRootElement(join->future);
+	const xmlNode *cib = join->future.cib;
 
 	return cib_is_in_zone(
 		cib_node_by_name(cib, node->name), cib_zone(cib_node_by_name(cib, other->name)));

@@ -5,9 +5,9 @@
  */
 #include "verbs/join/join_zone.h"
 
-#include <libxml/xpath.h>
 #include <string.h>
 
+#include "base/host_name.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
@@ -18,10 +18,7 @@
 #include "verbs/join/join_future.h"
 #include "verbs/join/join_lists.h"
 
-static struct {
-	const char *entries; /* an XPath for the entries of pool lists that are deleted, or NULL */
-	const char *bans;    /* the update for fixed lists, or NULL */
-} zones;
+static const char *zone_patch; /* for the lists and bans of the VMs, or NULL */
 
 static bool changes_zone(const xmlNode *before, const xmlNode *after, const char *name)
 {
@@ -31,16 +28,13 @@ static bool changes_zone(const xmlNode *before, const xmlNode *after, const char
 
 static void delete_entry(struct join *join, const xmlNode *list, const char *host)
 {
-	const char *xpath =
-		arena_printf("%s[../../@id='%s']", host_list_xpath(host), xml_get(list, "id"));
-	xmlXPathContext *context = xmlXPathNewContext(join->future);
-	xmlXPathObject *found = xmlXPathEval(BAD_CAST xpath, context);
-	xmlNode *entry = found ? xmlXPathNodeSetItem(found->nodesetval, 0) : NULL;
+	const xmlNode *own =
+		draft_child(draft_section(join->future.cib, "constraints"), xml_get(list, "id"));
+	xmlNode *entry = xml_child(xml_child(own, "rule"), "expression");
 
-	xmlXPathFreeObject(found);
-	xmlXPathFreeContext(context);
+	while (entry && !host_name_equal(xml_get(entry, "value"), host))
+		entry = xml_next(entry, "expression");
 	xml_remove(entry);
-	zones.entries = zones.entries ? arena_printf("%s|%s", zones.entries, xpath) : xpath;
 }
 
 /* True if another of the hosts stays in the old zone of this one. */
@@ -55,8 +49,7 @@ static bool leaves_others(
 }
 
 /* `old` and `vm` are the VM before and after. Without a zone rule it follows all of its hosts. */
-static enum exit_code release_vm(
-	struct join *join, const xmlNode *old, const xmlNode *vm, xmlNode *bans)
+static enum exit_code release_vm(struct join *join, const xmlNode *old, const xmlNode *vm)
 {
 	const xmlNode *before = xmlDocGetRootElement(old->doc),
 		      *after = xmlDocGetRootElement(vm->doc);
@@ -78,7 +71,7 @@ static enum exit_code release_vm(
 		else if (is_pool)
 			delete_entry(join, list, host);
 		else
-			join_write_ban(bans, vm, cib_node_by_name(after, host), JOIN_BAN_ZONE);
+			join_write_ban(join, vm, cib_node_by_name(after, host), JOIN_BAN_ZONE);
 	}
 	if (hosts.count && !kept.count)
 		return cli_error(0, "add another host to its zone first, or relevo remove it",
@@ -90,37 +83,31 @@ static enum exit_code release_vm(
 	return EXIT_OK;
 }
 
-static enum exit_code release_vms(struct join *join, xmlDoc *before)
+static enum exit_code release_vms(struct join *join, const xmlNode *before)
 {
-	xmlDoc *old = join_lasting_cib(before), *new = join_lasting_cib(join->future);
-	xmlDoc *update = join_new_update();
-	enum exit_code code = EXIT_OK;
+	const xmlNode *old = join_lasting_cib(before), *new = join_lasting_cib(join->future.cib);
 
-	cib_each_of_agent (vm, xmlDocGetRootElement(new), guest_agents)
-		if (code == EXIT_OK)
-			code = release_vm(join,
-				cib_find_primitive(xmlDocGetRootElement(old), xml_get(vm, "id")),
-				vm, join_section(update, "constraints"));
-	zones.bans = join_apply_update(join, update);
-	xmlFreeDoc(old);
-	xmlFreeDoc(new);
-	return code;
+	cib_each_of_agent (vm, new, guest_agents)
+		if (release_vm(join, cib_find_primitive(old, xml_get(vm, "id")), vm) != EXIT_OK)
+			return EXIT_REFUSED;
+	zone_patch = draft_patch(join->future.base, join->future.cib);
+	draft_advance(&join->future);
+	return EXIT_OK;
 }
 
-enum exit_code join_check_zones(struct join *join, xmlDoc *before)
+enum exit_code join_check_zones(struct join *join, const xmlNode *before)
 {
 	const char *member = NULL, *disruption;
 
 	for (int i = 0; i < join->count; i++)
 		if (join->host[i].was_member &&
-			changes_zone(xmlDocGetRootElement(before),
-				xmlDocGetRootElement(join->future), join->host[i].name))
+			changes_zone(before, join->future.cib, join->host[i].name))
 			member = join->host[i].name;
 	if (!member)
 		return EXIT_OK;
 	if (release_vms(join, before) != EXIT_OK)
 		return EXIT_REFUSED;
-	disruption = join_find_disruption(before, join->future, false);
+	disruption = join_find_disruption(before, join->future.cib, false);
 	if (!disruption)
 		return EXIT_OK;
 	return cli_error(0, "relevo move or relevo drain takes the VMs off the host first",
@@ -130,8 +117,11 @@ enum exit_code join_check_zones(struct join *join, xmlDoc *before)
 
 void join_plan_zones(struct join *join)
 {
-	join_plan_update(join, zones.bans, NULL);
-	if (zones.entries)
-		plan_add_step(&join->plan, join->self, "relevo_cib_delete %s", zones.entries)
-			->title = "taking the hosts out of their old zone";
+	struct plan_step *step;
+
+	if (!zone_patch)
+		return;
+	step = plan_add_step(&join->plan, join->self, "cibadmin --patch --xml-pipe");
+	step->input = zone_patch;
+	step->title = "taking the hosts out of their old zone";
 }

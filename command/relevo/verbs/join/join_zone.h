@@ -9,7 +9,7 @@
 #include "verbs/join/join_context.h"
 
 /* join->future has the new zones, and `before` the old ones. Refuses if a VM would stop or move. */
-enum exit_code join_check_zones(struct join *join, xmlDoc *before);
+enum exit_code join_check_zones(struct join *join, const xmlNode *before);
 void join_plan_zones(struct join *join);
 
 #endif

@@ -27,10 +27,12 @@
 #include "cli/message.h"
 #include "cli/subcommand.h"
 #include "cli/words.h"
+#include "cluster/cib_draft.h"
 #include "cluster/cluster_timeouts.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/constraints.h"
 #include "cluster/drain_state.h"
+#include "cluster/host_lookup.h"
 #include "cluster/node_status.h"
 #include "cluster/quorum_settings.h"
 #include "cluster/replica_state.h"
@@ -43,6 +45,7 @@
 #include "ocf/param.h"
 #include "relocate/service_moves.h"
 #include "remote/cib_remove.h"
+#include "remote/cib_steps.h"
 #include "remote/host_facts.h"
 #include "remote/operation.h"
 #include "remote/plan.h"
@@ -52,6 +55,7 @@
 #include "remote/ssh.h"
 #include "remote/watchdog_levels.h"
 #include "remote/watchdog_plan.h"
+#include "storage/replica_proof.h"
 #include "verbs/leave/leave_guests.h"
 #include "verbs/subcommands.h"
 
@@ -155,16 +159,48 @@ static bool is_qnetd_host(const struct leave *leave, const struct deadline *dead
 	return is_name_of(leave->name, value);
 }
 
+static void begin_operation(struct leave *leave)
+{
+	leave->plan.operation = operation_new(leave->cib, "host", leave->name, NULL);
+	operation_supersede_all(leave->plan.operation, "host", leave->name);
+}
+
+/*
+ * Finds a node that was named with or without its domain. The host of qnetd, and a host that an
+ * interrupted run has removed, are no nodes, and must not be taken for a node of another domain.
+ */
+static enum exit_code spell_host(
+	struct leave *leave, const struct words *nodes, const struct deadline *deadline)
+{
+	int found = host_lookup(nodes, leave->name);
+
+	begin_operation(leave);
+	if (found >= 0 && !host_name_equal(nodes->word[found], leave->name) &&
+		!leave->plan.operation->is_repeated && !is_qnetd_host(leave, deadline)) {
+		leave->name = nodes->word[found];
+		begin_operation(leave);
+	}
+	if (host_name_equal(leave->name, leave->self))
+		return cli_error(0, "run it on a host that stays", "this is '%s'", leave->name);
+	return EXIT_OK;
+}
+
 /* Finds the remaining hosts. All must be online, because each has to learn of the change. */
 static enum exit_code find_remaining_hosts(struct leave *leave, const struct deadline *deadline)
 {
 	struct corosync_node nodes[PLAN_HOSTS];
 	int count = corosync_conf_hosts(leave->conf, nodes, PLAN_HOSTS);
 	const xmlNode *status = monitor_status(leave->monitor);
-	struct node_status node = status_find_node(status, leave->name);
-	char hint[NAME_LIST_MAX] = "";
+	struct words names = { 0 };
+	struct node_status node;
 	bool known;
 
+	corosync_nodes_name(nodes, count, leave->cib);
+	for (int i = 0; i < count; i++)
+		words_add(&names, arena_printf("%s", nodes[i].name));
+	if (spell_host(leave, &names, deadline) != EXIT_OK)
+		return EXIT_REFUSED;
+	node = status_find_node(status, leave->name);
 	if (node.element)
 		leave->name = node.name;
 	leave->online = node.online;
@@ -173,16 +209,13 @@ static enum exit_code find_remaining_hosts(struct leave *leave, const struct dea
 	known = node.element || leave->is_qnetd;
 	if (plan_check_hosts(corosync_conf_count(leave->conf)) != EXIT_OK)
 		return EXIT_REFUSED;
-	corosync_nodes_name(nodes, count, leave->cib);
-	for (int i = 0; i < count; i++) {
-		name_list_add(hint, "there are ", nodes[i].name);
+	for (int i = 0; i < count; i++)
 		known = known || host_name_equal(nodes[i].name, leave->name);
-	}
 	leave->is_removed =
 		!known && (leave->plan.operation->is_repeated ||
 				  watchdog_pending(xmlDocGetRootElement(leave->cib)) >= 0);
-	if (!known && !leave->is_removed)
-		return cli_error(0, hint, "the cluster knows no host '%s'", leave->name);
+	if (!known && !leave->is_removed && host_require(&names, leave->name) < 0)
+		return EXIT_REFUSED;
 	for (int i = 0; i < count; i++) {
 		if (!*nodes[i].name)
 			return cli_error(0, "give each node there its name, on all hosts",
@@ -353,6 +386,21 @@ static enum exit_code check_uptodate(const struct leave *leave, int host)
 		"nothing was done: on %s: %s", leave->host[host], why);
 }
 
+/* As before a rollback, a step checks the state, and nothing has to be read for a resync. */
+static enum exit_code prove_remaining(
+	const struct leave *leave, const struct host_facts facts[], int host)
+{
+	const struct replica_request request = { .purpose = REPLICA_ROLLBACK,
+		.subject = leave->name,
+		.cib = xmlDocGetRootElement(leave->cib),
+		.resources = leave->shared[host].names,
+		.kept = leave->host[host],
+		.facts = facts,
+		.hosts = leave->count };
+
+	return replica_prove(NULL, &request) ? EXIT_OK : EXIT_REFUSED;
+}
+
 /* The remaining replicas must be UpToDate, because they will be the only ones. */
 static enum exit_code check_mirrors(struct leave *leave)
 {
@@ -367,6 +415,8 @@ static enum exit_code check_mirrors(struct leave *leave)
 				code = check_mirror(leave, facts, i, resource);
 		if (code == EXIT_OK && leave->shared[i].names.count)
 			code = check_uptodate(leave, i);
+		if (code == EXIT_OK)
+			code = prove_remaining(leave, facts, i);
 	}
 	return code;
 }
@@ -686,8 +736,8 @@ static bool plan_fence_devices(struct leave *leave)
 {
 	const xmlNode *cib = xmlDocGetRootElement(leave->cib), *device = NULL;
 	struct words ids = leave_list_local_vms(leave->cib, leave->name);
-	auto_free char *patch = NULL;
-	char why[REASON_MAX];
+	struct cib_draft draft = draft_begin(cib);
+	const char *why;
 
 	while ((device = fence_device_next(cib, device))) {
 		if (fences_only(leave, device, leave->name)) {
@@ -700,14 +750,12 @@ static bool plan_fence_devices(struct leave *leave)
 	plan_fencing_delay(leave);
 	if (!ids.count)
 		return true;
-	words_add(&ids, NULL);
-	patch = cib_removal_patch(cib, ids.word, why);
-	if (!patch) {
+	why = cib_remove_resources(&draft, &ids);
+	if (why) {
 		cli_error(0, "give that entry its own copy first", "nothing was done: %s", why);
 		return false;
 	}
-	add_step(leave, leave->self, shell_command("cibadmin --patch --xml-pipe"))->input =
-		arena_printf("%s", patch);
+	plan_commit_draft(&leave->plan, &draft, NULL)->no_rollback = true;
 	return true;
 }
 
@@ -720,10 +768,7 @@ static void plan_constraints(struct leave *leave)
 	struct words xpaths = leave->bans;
 
 	if (vacancies)
-		add_step(leave, leave->self,
-			shell_command(
-				"cibadmin --modify --allow-create --scope constraints --xml-pipe"))
-			->input = vacancies;
+		plan_add_update(&leave->plan, vacancies, NULL)->no_rollback = true;
 	if (drain_next_constraint(leave->cib, NULL))
 		words_add(&xpaths, "//constraints/*[starts-with(@id,'" DRAIN_PREFIX "')]");
 	words_add(&xpaths, host_list_xpath(name));
@@ -855,8 +900,6 @@ static enum exit_code read_cluster(struct leave *leave, const struct deadline *d
 	int r;
 
 	cluster_own_name(leave->self, deadline);
-	if (host_name_equal(leave->name, leave->self))
-		return cli_error(0, "run it on a host that stays", "this is '%s'", leave->name);
 	if ((r = cluster_read(CLUSTER_CIB, deadline, &leave->cib, why)) < 0 ||
 		(r = cluster_read(CLUSTER_MONITOR, deadline, &leave->monitor, why)) < 0)
 		return cli_error(0, cluster_hint(r), "%s", why);
@@ -900,8 +943,6 @@ static enum exit_code run_leave(char *const operands[], const struct deadline *d
 	code = read_cluster(&leave, deadline);
 	leave.plan =
 		(struct plan){ .subject = "cluster", .self = leave.self, .changes_quorum = true };
-	leave.plan.operation = operation_new(leave.cib, "host", leave.name, NULL);
-	operation_supersede_all(leave.plan.operation, "host", leave.name);
 	if (code == EXIT_OK)
 		code = find_remaining_hosts(&leave, deadline);
 	if (code == EXIT_OK)

@@ -14,6 +14,7 @@
 #include "cli/xml_edit.h"
 #include "cluster/allow_list.h"
 #include "cluster/capacity.h"
+#include "cluster/cib_draft.h"
 #include "cluster/constraints.h"
 #include "cluster/drain_state.h"
 #include "guest/host_list.h"
@@ -68,9 +69,8 @@ static bool uses_drbd(const xmlNode *vm)
 
 const char *leave_write_vacancies(const xmlDoc *cib, const char *host)
 {
-	xmlNode *constraints = xmlNewNode(NULL, BAD_CAST "constraints");
+	struct cib_draft draft = draft_begin(NULL);
 	struct words vacancy = { 0 }, done = { 0 };
-	const char *text;
 
 	words_add(&vacancy, host_vacancy_name(host));
 	cib_each_of_agent (vm, xmlDocGetRootElement(cib), guest_agents) {
@@ -81,11 +81,10 @@ const char *leave_write_vacancies(const xmlDoc *cib, const char *host)
 			uses_drbd(vm) || words_contain(&done, id))
 			continue;
 		words_add(&done, id);
-		host_list_write(constraints, id, HOST_LIST_FIXED, &vacancy);
+		host_list_write(
+			draft_section(draft.cib, "constraints"), id, HOST_LIST_FIXED, &vacancy);
 	}
-	text = done.count ? arena_printf("%s\n", xml_dump(constraints, true)) : NULL;
-	xmlFreeNode(constraints);
-	return text;
+	return draft_take_update(&draft);
 }
 
 /* Removes the children whose attribute has this value, or begins with it. */
@@ -100,11 +99,6 @@ static void remove_children(xmlNode *parent, const char *attribute, const char *
 		if (prefix ? strncmp(own, value, strlen(value)) == 0 : host_name_equal(own, value))
 			xml_remove(child);
 	}
-}
-
-static xmlNode *find_section(xmlDoc *cib, const char *name)
-{
-	return xml_child(cib_configuration(xmlDocGetRootElement(cib)), name);
 }
 
 static void describe_single_hosts(const xmlNode *cib, const char *leaving)
@@ -129,20 +123,18 @@ static void describe_single_hosts(const xmlNode *cib, const char *leaving)
 
 void leave_describe_guests(xmlDoc *cib, const char *host)
 {
-	xmlDoc *before = xmlCopyDoc(cib, 1), *after;
+	xmlNode *before = draft_begin(xmlDocGetRootElement(cib)).cib, *after;
 	struct capacity_change change;
 
-	remove_children(find_section(before, "constraints"), "id", DRAIN_PREFIX, true);
-	describe_single_hosts(xmlDocGetRootElement(before), host);
-	after = xmlCopyDoc(before, 1);
-	remove_children(find_section(after, "nodes"), "uname", host, false);
-	remove_children(find_section(after, "constraints"), "node", host, false);
-	remove_children(xml_child(xmlDocGetRootElement(after), "status"), "uname", host, false);
-	change = capacity_compare(xmlDocGetRootElement(before), xmlDocGetRootElement(after), NULL);
+	remove_children(draft_section(before, "constraints"), "id", DRAIN_PREFIX, true);
+	describe_single_hosts(before, host);
+	after = draft_begin(before).cib;
+	remove_children(draft_section(after, "nodes"), "uname", host, false);
+	remove_children(draft_section(after, "constraints"), "node", host, false);
+	remove_children(xml_child(after, "status"), "uname", host, false);
+	change = capacity_compare(before, after, NULL);
 	if (change.is_worse)
 		printf("Without %s, N+1 does not hold.\n", host);
 	for (int i = 0; i < change.lines.count && change.is_known; i++)
 		puts(change.lines.word[i]);
-	xmlFreeDoc(before);
-	xmlFreeDoc(after);
 }

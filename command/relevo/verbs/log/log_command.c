@@ -17,6 +17,7 @@
 #include "cli/subcommand.h"
 #include "cli/words.h"
 #include "cluster/cluster_tools.h"
+#include "cluster/host_lookup.h"
 #include "remote/reply.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
@@ -313,11 +314,15 @@ static bool is_known(const struct history *history, const char *name)
 
 static enum exit_code print_history(struct history *history, const char *name)
 {
+	const char *node = name && history->cib ? host_lookup_in_cib(history->cib, name) : NULL;
 	struct log_event *events;
 
+	read_hosts(history);
+	/* A service may be called like a node without its domain. */
+	if (node && (cib_knows_node(history->cib, name) || !is_known(history, name)))
+		name = node;
 	if (name)
 		list_names(history, name);
-	read_hosts(history);
 	if (name && !is_known(history, name))
 		return cli_error(
 			0, "relevo status lists them", "there is no service or node '%s'", name);

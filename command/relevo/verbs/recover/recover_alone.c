@@ -17,6 +17,7 @@
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/constraints.h"
+#include "cluster/host_lookup.h"
 #include "cluster/quorum_settings.h"
 #include "cluster/replica_state.h"
 #include "cluster/votes.h"
@@ -232,7 +233,7 @@ enum exit_code recover_alone(
 		.plan = {
 			.subject = "cluster", .self = self, .hosts = self, .best_effort = true } };
 	struct plan *plan = &takeover.plan;
-	int node = plan_find_node(cluster, missing);
+	int node = host_require_node(cluster, missing);
 	enum exit_code code;
 
 	if (node < 0 || check_cluster(query, takeover.self, node) != EXIT_OK)

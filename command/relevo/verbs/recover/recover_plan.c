@@ -16,8 +16,10 @@
 #include "cli/arena.h"
 #include "cli/words.h"
 #include "cli/xml_edit.h"
+#include "cluster/cib_draft.h"
 #include "cluster/cluster_state.h"
 #include "cluster/replica_state.h"
+#include "remote/cib_steps.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
 #include "storage/replica_proof.h"
@@ -129,8 +131,8 @@ static void add_ban(xmlNode *constraints, const struct scope *scope, const char 
 static const char *write_bans(const struct recovery *recovery)
 {
 	const struct scope *scope = &recovery->scope;
-	xmlDoc *document = arena_own_xml(xml_read("<constraints/>", strlen("<constraints/>")));
-	xmlNode *constraints = xmlDocGetRootElement(document);
+	struct cib_draft draft = draft_begin(NULL);
+	xmlNode *constraints = draft_section(draft.cib, "constraints");
 
 	for (int i = 0; i < scope->users; i++) {
 		const struct cluster_service *user = scope->user[i];
@@ -147,7 +149,7 @@ static const char *write_bans(const struct recovery *recovery)
 		if (clone->promotable) /* the schemas before 3.7 know only the old name */
 			add_ban(constraints, scope, clone->name, "Master", recovery->discarded);
 	}
-	return arena_printf("%s\n", xml_dump(constraints, true));
+	return draft_take_update(&draft);
 }
 
 static struct commands delete_bans(const struct scope *scope)
@@ -220,10 +222,9 @@ static void plan_stop(struct recovery *recovery)
 			plan, plan->self, write_record(recovery, RECOVERY_ABANDONED, unbanned));
 		shell_append(&step->run, delete_records(scope, RECOVERY_DISCARDING));
 	}
-	step = plan_add_step(plan, plan->self,
-		"cibadmin --modify --allow-create --scope constraints --xml-pipe");
-	step->input = write_bans(recovery);
-	step->undo = delete_bans(scope);
+	step = plan_add_update(plan, write_bans(recovery), NULL);
+	if (step)
+		step->undo = delete_bans(scope);
 	for (int i = 0; i < scope->users; i++)
 		is_active |= side_is_active(recovery->discarded, scope->user[i]);
 	step = plan_add_commands(plan, recovery->discarded->host, (struct commands){ 0 });

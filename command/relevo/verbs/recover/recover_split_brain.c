@@ -10,6 +10,7 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cluster/cluster_state.h"
+#include "cluster/host_lookup.h"
 #include "cluster/replica_state.h"
 #include "remote/operation.h"
 #include "remote/plan.h"
@@ -238,8 +239,12 @@ enum exit_code recover_split_brain(
 	const struct cluster_state *cluster, const char *self, const char *name, const char *keep)
 {
 	struct recovery recovery = { .plan.self = self, .plan.hosts = self };
+	int node = keep ? host_lookup_node(cluster, keep) : -1;
 	enum exit_code code;
 
+	if (node >=
+		0) /* choose_side() refuses any other name, and lists the hosts of the replicas */
+		keep = cluster->node[node].name;
 	if (!scope_find(&recovery.scope, cluster, name))
 		return cli_error(0, "relevo status lists them",
 			"the cluster has no service or DRBD resource '%s'", name);

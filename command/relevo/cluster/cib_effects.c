@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* cib_effects: an action that the scheduler also plans without the change is not its effect. */
+#include "cluster/cib_effects.h"
+
+#include <stdbool.h>
+
+#include "base/deadline.h"
+#include "base/log.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cli/arena.h"
+#include "cluster/cib_draft.h"
+#include "cluster/scheduler.h"
+
+#define SCHEDULER_MS 120000
+
+void cib_effects_unblock(xmlNode *cib)
+{
+	draft_set_property(cib, "have-watchdog", "true");
+	draft_set_property(cib, "no-quorum-policy", "ignore");
+	draft_set_property(cib, "maintenance-mode", "false");
+}
+
+static const xmlDoc *ask_scheduler(const xmlNode *cib, char why[REASON_MAX])
+{
+	struct deadline deadline = deadline_in(SCHEDULER_MS);
+	xmlNode *copy = draft_begin(cib).cib;
+	xmlDoc *reply;
+
+	cib_effects_unblock(copy);
+	return scheduler_ask(copy->doc, NULL, &deadline, &reply, why) < 0 ? NULL
+									  : arena_own_xml(reply);
+}
+
+static bool has_action(const xmlDoc *reply, const xmlNode *wanted)
+{
+	const xmlNode *action = NULL;
+
+	while (reply && (action = scheduler_next_action(reply, action)))
+		if (xml_is(action, "resource", xml_get(wanted, "resource")) &&
+			xml_is(action, "action", xml_get(wanted, "action")))
+			return true;
+	return false;
+}
+
+static bool interrupts(const xmlNode *cib, const xmlNode *action)
+{
+	const xmlNode *primitive = cib_find_primitive(cib, xml_get(action, "resource"));
+
+	return !(primitive && cib_is_agent(primitive, fence_agents)) &&
+	       !xml_is(action, "action", "start") && !xml_is(action, "action", "promote");
+}
+
+const char *cib_effects_list(const xmlNode *before, const xmlNode *after, struct cib_effect **ret)
+{
+	char why[REASON_MAX];
+	const xmlDoc *reply = ask_scheduler(after, why), *baseline = NULL;
+	const xmlNode *action = NULL;
+	bool has_baseline = false;
+
+	*ret = NULL;
+	if (!reply)
+		return arena_printf("Pacemaker's scheduler does not answer: %s", why);
+	while ((action = scheduler_next_action(reply, action))) {
+		if (!interrupts(after, action))
+			continue;
+		if (!has_baseline) /* without an answer, each action counts as an effect */
+			baseline = ask_scheduler(before, why);
+		has_baseline = true;
+		if (has_action(baseline, action))
+			continue;
+		*ret = arena_alloc(sizeof(**ret));
+		**ret = (struct cib_effect){ .resource = xml_get(action, "resource"),
+			.action = xml_get(action, "action"),
+			.source = xml_get(action, "source"),
+			.dest = xml_get(action, "dest") };
+		ret = &(*ret)->next;
+	}
+	return NULL;
+}
