@@ -162,3 +162,24 @@ count_in_definition() { # ELEMENT
 	run -1 relevo status
 	has "$output" 'cannot read its record' 'crm_attribute --delete --name relevo-unfinished-vm.shop'
 }
+
+@test "a restore on any host keeps out a command that names the VM by its file" {
+	local host words
+	stopped_shop
+	sed -i "s/primitive id='shop'/primitive id='vm_shop'/" cib.xml
+	mkdir -p /run/relevo
+	for host in kvm-01 kvm-02; do
+		run -2 flock /run/relevo/plan-vm_shop@$host relevo remove shop --yes
+		has "$output" "another relevo command is changing 'vm_shop' on $host"
+	done
+	# The lock of a host that cannot run the VM is not tested.
+	record vm.vm_5fshop.restore '1 time=1 host=kvm-03 subject=vm_shop word=restore word=/backup'
+	stand_in attrd_updater "echo 'name=\"x\" value=\"1 $(date +%s) 1\"'"
+	for words in 'remove shop' 'change shop vcpus=2'; do
+		# shellcheck disable=SC2086 # a list of words
+		run -2 relevo $words --yes
+		has "$output" "relevo restore is changing 'vm_shop' on kvm-03"
+	done
+	stand_in attrd_updater 'exit 78' # it was interrupted
+	run -0 relevo remove shop --yes
+}

@@ -166,8 +166,8 @@ refuses() { # WHAT IT SAYS, WORDS OF THE CALL
 @test "it refuses what the cluster could not bear, and says why" {
 	refuses "add --yes" move web </dev/null
 	refuses "'Web' is not a resource that can move (there are job, base, address, web)" move Web --yes
-	refuses "no node has the attribute site=A (there are a, b, c)" site A --yes
-	refuses "'A' is not a node (there are a, b, c)" cut A --yes --really
+	refuses "no node has the attribute site=d (there are a, b, c)" site d --yes
+	refuses "the cluster has no node 'd' (there are a, b, c)" cut d --yes --really
 	lab run c sh -c 'mkdir -p /run/full && mount -t tmpfs -o size=4k none /run/full && echo >/run/full/x'
 	run -2 lab run c relevo drill move web --yes --folder=/run/full
 	lab run c umount -l /run/full
@@ -317,7 +317,7 @@ assert [one['home'] for one in json.load(sys.stdin)['services']] == ['a', 'a']"
 	no_move "move needs a service and a node, or --home (relevo move SERVICE NODE, or" job
 	no_move "give either a node or --home" job b --home
 	no_move "'Job' is not a service (there are job, site)" Job b
-	no_move "'B' is not a node (there are a, b, c)" job B
+	no_move "the cluster has no node 'd' (there are a, b, c)" job d
 	no_move "'job' may not run on 'c'" job c
 	no_move "add --yes" job b </dev/null
 	stickiness job 10
@@ -409,8 +409,8 @@ drain() { # WORDS
 	is_on job b
 	lab wait-idle
 	is_on job b
-	refuses "'a' is drained (relevo drain --end" site b --yes
-	no_move "'a' is drained (relevo drain NODE --end" --home --yes
+	refuses "'a' is drained (relevo drain a --end" site b --yes
+	no_move "'a' is drained (relevo drain a --end" --home --yes
 	run -2 drain b --yes
 	[[ $output == *"not now: 'a' is drained"* ]]
 	run -0 drain a --yes

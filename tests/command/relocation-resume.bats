@@ -546,3 +546,31 @@ survives_each_kill() { # LEAST-CHANGES MOVES WORD...
 	BUSY=999 run relevo drain a "${OPTIONS[@]}"
 	[[ $output == *warning*"pending actions"* ]] || fail "$output"
 }
+
+@test "a host is not drained while a restore runs on it, even if that begins at the prompt" {
+	local name=relevo-unfinished-vm.web.restore
+	stand_in attrd_updater <<<"echo \"name=\\\"x\\\" value=\\\"1 \$(date +%s) 1\\\"\""
+	cp cib.xml idle.xml
+	crm_attribute --set-name $name --name $name --update "1 time=1 host=a subject=web word=restore word=/backup"
+	run -2 relevo drain a "${OPTIONS[@]}"
+	[[ $output == "relevo: not now: relevo restore is changing 'web' on a (wait for it)" ]] || fail "$output"
+	run -2 relevo drill site a --folder="$PWD" "${OPTIONS[@]}"
+	[[ $output == *"relevo restore is changing 'web' on a"* ]] || fail "$output"
+	run -0 relevo drain b "${OPTIONS[@]}"
+	mv cib.xml busy.xml
+	cp idle.xml cib.xml
+	{ until_true 30 grep -q 'depend on' said && cp busy.xml cib.xml && echo y; } |
+		script -qfec "relevo drain a --timeout=60s" said >/dev/null || true
+	grep -q "relevo restore is changing 'web' on a" said || fail "$(cat said)"
+	[ -z "$(moves)" ]
+}
+
+@test "a node may be named in any letter case, and with its domain" {
+	run -0 relevo move web B.example.org "${OPTIONS[@]}"
+	[[ $output == *"web runs on b."* ]] || fail "$output"
+	run -0 relevo drain A "${OPTIONS[@]}"
+	run -2 relevo move web a "${OPTIONS[@]}"
+	[[ $output == *"'a' is drained (relevo drain a --end"* ]] || fail "$output"
+	run -0 relevo drain a.example.org --end "${OPTIONS[@]}"
+	has_no_trace
+}

@@ -2,16 +2,9 @@
 /* relocation_marker: any constraints show no relocation, or one that has a command. */
 #include "base/cleanup.h"
 #include "base/xml.h"
-#include "command/relevo/relocate/relocation_state.h"
+#include "command/relevo/cli/arena.h"
+#include "command/relevo/cluster/activity.h"
 #include "input.h"
-
-static void check_texts(const struct relocation_state *state)
-{
-	auto_free char *command = relocation_finish_command(state);
-	auto_free char *description = relocation_describe(state);
-
-	MUST(strncmp(command, "relevo ", 7) == 0 && *description && state->marker.begun >= 0);
-}
 
 /* The input's lines are the values of a marker's fields. */
 static xmlDoc *make_cib(char *lines)
@@ -37,14 +30,16 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	auto_free char *text = input_text(data, size);
 	xmlDoc *cib = xml_read(text, size);
-	struct relocation_state state;
+	const struct arena_block *mark = arena_mark();
 
 	if (!cib)
 		cib = make_cib(text);
-	if (relocation_find_timed(cib, 1, &state))
-		check_texts(&state);
-	if (relocation_find_drain(cib, &state))
-		check_texts(&state);
+	for (const struct activity *one = activities_list(xmlDocGetRootElement(cib), NULL, 1); one;
+		one = one->next)
+		if (one->kind == ACTIVITY_RELOCATION || one->kind == ACTIVITY_DRAIN)
+			MUST(strncmp(one->finish, "relevo ", 7) == 0 && *one->description &&
+				one->marker.begun >= 0);
+	arena_release(mark);
 	xmlFreeDoc(cib);
 	return 0;
 }

@@ -4,8 +4,8 @@
 
 #include "base/cleanup.h"
 #include "base/xml.h"
+#include "command/relevo/cluster/activity.h"
 #include "command/relevo/relocate/migrations.h"
-#include "command/relevo/relocate/relocation_state.h"
 #include "command/relevo/relocate/timed_constraints.h"
 #include "tap.h"
 
@@ -73,17 +73,16 @@ static void check_round_trips(void)
 	same(wrong, 0, "random markers are read as they were written");
 }
 
-static void check_state(const struct relocation_marker *marker, enum relocation_owner owner,
+static void check_state(const struct relocation_marker *marker, enum operation_state owner,
 	const char *command, const char *what)
 {
 	xmlDoc *cib = store(marker);
-	struct relocation_state state;
-	auto_free char *found = NULL;
+	const struct activity *found = activities_read(xmlDocGetRootElement(cib));
 
-	ok(relocation_find_timed(cib, time(NULL), &state) && state.owner == owner, "%s", what);
-	found = relocation_finish_command(&state);
-	same_text(found, command, "... and has a command");
-	ok(!relocation_find_timed(cib, time(NULL) + 700, &state), "... until it expires");
+	ok(found && found->kind == ACTIVITY_RELOCATION && found->state == owner, "%s", what);
+	same_text(found ? found->finish : "", command, "... and has a command");
+	ok(!activities_list(xmlDocGetRootElement(cib), NULL, time(NULL) + 700),
+		"... until it expires");
 	xmlFreeDoc(cib);
 }
 
@@ -96,10 +95,11 @@ int main(void)
 	same_text(migrations_format(&migrations), "vm b", "a deleted resource is dropped");
 	xmlFreeDoc(cib);
 	check_round_trips();
-	check_state(&marker, OWNER_UNKNOWN, "relevo move vm b", "another host's move may run");
+	check_state(&marker, OPERATION_UNKNOWN, "relevo move vm b", "another host's move may run");
 	marker.node = "off";
 	marker.name = "x; y";
 	marker.detail = "";
-	check_state(&marker, OWNER_GONE, "relevo move 'x; y' --home", "... unless the host is off");
+	check_state(&marker, OPERATION_INTERRUPTED, "relevo move 'x; y' --home",
+		"... unless the host is off");
 	return done();
 }

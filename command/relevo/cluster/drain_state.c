@@ -8,17 +8,21 @@
 #include "base/xml.h"
 #include "cluster/cluster_tools.h"
 
-const xmlNode *drain_next_constraint(const xmlDoc *cib, const xmlNode *last)
+const xmlNode *next_location(const xmlDoc *cib, const char *prefix, const xmlNode *last)
 {
 	const xmlNode *configuration = xml_child(xmlDocGetRootElement(cib), "configuration");
 	const xmlNode *next =
 		last ? xml_next(last, "rsc_location")
 		     : xml_child(xml_child(configuration, "constraints"), "rsc_location");
 
-	while (next &&
-		strncmp(xml_get(next, "id"), DRAIN_HOME_PREFIX, strlen(DRAIN_HOME_PREFIX)) != 0)
+	while (next && strncmp(xml_get(next, "id"), prefix, strlen(prefix)) != 0)
 		next = xml_next(next, "rsc_location");
 	return next;
+}
+
+const xmlNode *drain_next_constraint(const xmlDoc *cib, const xmlNode *last)
+{
+	return next_location(cib, DRAIN_HOME_PREFIX, last);
 }
 
 int drain_remove_constraints(const struct deadline *deadline, char why[REASON_MAX])

@@ -15,6 +15,9 @@
 /* The permanent attribute of each node that a rolling upgrade has not finished. */
 #define DRAIN_UPGRADE_ATTRIBUTE "relevo-upgrade"
 
+/* The location constraint whose id has this prefix after `last`, or the first one with NULL. */
+const xmlNode *next_location(const xmlDoc *cib, const char *prefix, const xmlNode *last);
+
 /*
  * The first constraint by which `relevo drain` keeps services away from a node, or the one after
  * `last`: it has an attribute "node". NULL at the end.

@@ -115,13 +115,14 @@ static void set_field(struct operation_record *record, const char *name, const c
 static bool parse_fields(const char *fields, struct operation_record *record)
 {
 	size_t most = strlen(fields) / strlen("word=") + 1;
+	const char **words = calloc(1, 2 * most * sizeof(*words) + strlen(fields) + 1);
 	char *rest, *value;
 
-	record->storage = rest = strdup(fields);
-	record->command.word = calloc(most, sizeof(*record->command.word));
-	record->notes.word = calloc(most, sizeof(*record->notes.word));
-	if (!record->storage || !record->command.word || !record->notes.word)
+	if (!words)
 		abort();
+	record->storage = record->command.word = words;
+	record->notes.word = words + most;
+	rest = memcpy(words + 2 * most, fields, strlen(fields));
 	while ((value = strsep(&rest, " "))) {
 		const char *name = strsep(&value, "=");
 
@@ -150,8 +151,6 @@ bool operation_record_parse(const char *value, struct operation_record *ret)
 void operation_record_free(struct operation_record *record)
 {
 	free(record->storage);
-	free((void *)record->command.word);
-	free((void *)record->notes.word);
 }
 
 int operation_lease_holder(const char *lease, long long now)
@@ -286,11 +285,4 @@ bool corosync_conf_is_unfinished(const char *conf)
 	static const char marker[] = "# unfinished: relevo join";
 
 	return conf && strncmp(conf, marker, strlen(marker)) == 0;
-}
-
-bool operation_overwrites_disks(const struct operation_record *record)
-{
-	const char *subcommand = record->command.count ? record->command.word[0] : "";
-
-	return strcmp(subcommand, "restore") == 0 || strcmp(subcommand, "rollback") == 0;
 }

@@ -37,7 +37,7 @@ struct operation_record {
 
 	const char *key;            /* set by operations_read() */
 	enum operation_state state; /* the same */
-	char *storage;
+	void *storage;              /* one block for the two lists and all strings */
 };
 
 struct operations {
@@ -72,10 +72,7 @@ const struct operation_record *operations_find(
  */
 bool corosync_conf_is_unfinished(const char *conf);
 
-/* Pure: true for the record of a restore or a rollback. */
-bool operation_overwrites_disks(const struct operation_record *record);
-
-/* Their topic, if the VM's own disks are written. */
+/* The topic of a restore or a rollback, if the VM's own disks are written. */
 #define REWRITE_TOPIC "restore"
 
 /* With this note, the disks are intact unless incomplete_disks.h says otherwise. */

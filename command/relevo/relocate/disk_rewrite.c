@@ -11,34 +11,20 @@
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/subcommand.h"
+#include "cluster/activity.h"
 #include "cluster/cluster_tools.h"
+#include "cluster/conflicts.h"
 #include "relocate/role_wait.h"
 #include "remote/volume_hold.h"
 #include "storage/incomplete_disks.h"
 
 #define NOTE_STARTS "start"
 
-/*
- * A restore needs no ssh, so it cannot test the locks on other hosts. A rollback holds the lock on
- * this host too, which tells sooner than its lease that it has ended.
- */
+/* A restore needs no ssh, so it cannot test the locks on other hosts. */
 static enum exit_code check_other_commands(const xmlNode *cib, const char *resource)
 {
-	struct operations operations;
-	enum exit_code code = EXIT_OK;
-
-	operations_read(&operations, cib);
-	for (int i = 0; i < operations.count && code == EXIT_OK; i++) {
-		const struct operation_record *record = &operations.each[i];
-
-		if (record->state == OPERATION_RUNNING && record->command.count &&
-			strcmp(record->subject, resource) == 0 &&
-			strcmp(record->command.word[0], "rollback") != 0)
-			code = cli_error(0, "wait for it", "relevo %s is changing '%s' on %s",
-				record->command.word[0], resource, record->host);
-	}
-	operations_free(&operations);
-	return code;
+	return conflicts_check(cib,
+		&(struct intent){ .kind = INTENT_REWRITE, .resources = { &resource, 1 } }, NULL);
 }
 
 enum exit_code disk_rewrite_begin(struct disk_rewrite *ret, const char *resource, const char *topic)
@@ -46,14 +32,13 @@ enum exit_code disk_rewrite_begin(struct disk_rewrite *ret, const char *resource
 	struct deadline deadline = deadline_in(cli_options.timeout);
 	const xmlNode *primitive;
 	char why[REASON_MAX];
-	enum exit_code code;
 	xmlDoc *cib;
 	int r = cluster_read(CLUSTER_CIB, &deadline, &cib, why);
 
 	if (r < 0)
 		return cli_error(
 			0, cluster_hint(r), "cannot read resource '%s': %s", resource, why);
-	primitive = cib_find_primitive(xmlDocGetRootElement(cib), resource);
+	primitive = cib_find_primitive(xmlDocGetRootElement(arena_own_xml(cib)), resource);
 	*ret = (struct disk_rewrite){ .resource = resource,
 		.operation = operation_new(cib, "vm", resource, topic),
 		.incomplete = incomplete_disks_list(xmlDocGetRootElement(cib), resource) };
@@ -64,9 +49,7 @@ enum exit_code disk_rewrite_begin(struct disk_rewrite *ret, const char *resource
 	ret->starts = !primitive || words_contain(&ret->operation->earlier_notes, NOTE_STARTS);
 	if (ret->starts)
 		words_add(&ret->operation->notes, NOTE_STARTS);
-	code = check_other_commands(xmlDocGetRootElement(cib), resource);
-	xmlFreeDoc(cib);
-	return code;
+	return check_other_commands(xmlDocGetRootElement(cib), resource);
 }
 
 void disk_rewrite_keep_generation(struct disk_rewrite *rewrite)
@@ -224,24 +207,17 @@ static bool is_taken_over(const struct operation *operation)
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
 	char self[CLUSTER_NAME_MAX], why[REASON_MAX];
-	struct operations operations;
-	bool found = false;
 	xmlDoc *cib;
 
 	if (cluster_read(CLUSTER_CIB, &deadline, &cib, why) < 0)
 		return false;
 	cluster_own_name(self, &deadline);
-	operations_read(&operations, xmlDocGetRootElement(cib));
-	for (int i = 0; i < operations.count; i++) {
-		const struct operation_record *record = &operations.each[i];
-
-		found |= record->state == OPERATION_RUNNING &&
-			 strcmp(record->key, operation->key) == 0 &&
-			 !host_name_equal(record->host, self);
-	}
-	operations_free(&operations);
-	xmlFreeDoc(cib);
-	return found;
+	for (const struct activity *one = activities_read(xmlDocGetRootElement(arena_own_xml(cib)));
+		one; one = one->next)
+		if (one->kind <= ACTIVITY_OPERATION && one->state == OPERATION_RUNNING &&
+			strcmp(one->record.key, operation->key) == 0)
+			return !host_name_equal(one->owner, self);
+	return false;
 }
 
 static enum exit_code end_after_failure(

@@ -19,6 +19,7 @@
 #include "cli/message.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_tools.h"
+#include "cluster/conflicts.h"
 #include "cluster/drain_state.h"
 #include "cluster/node_status.h"
 #include "cluster/scheduler.h"
@@ -167,6 +168,37 @@ static int is_placed(struct relocation *relocation, const xmlDoc *reply)
 static int is_failback_complete(struct relocation *relocation, const xmlDoc *reply)
 {
 	return is_placed(relocation, reply) ? relocate_check_clients(relocation) : 0;
+}
+
+enum exit_code relocate_check_conflicts(
+	const struct relocation *relocation, const xmlDoc *cib, FILE *output)
+{
+	const struct timed_constraints *constraints = &relocation->constraints;
+	struct intent intent = { .kind = INTENT_MOVE };
+
+	if (relocation->marker.kind != RELOCATION_MOVE)
+		intent.kind =
+			relocation->marker.kind == RELOCATION_DRILL ? INTENT_DRILL : INTENT_DRAIN;
+	for (int i = 0; constraints->nodes[i] && !constraints->banned; i++)
+		words_add(&intent.nodes, constraints->nodes[i]);
+	if (relocation->fence_target)
+		words_add(&intent.nodes, relocation->fence_target);
+	return conflicts_check(xmlDocGetRootElement(cib), &intent, output);
+}
+
+enum exit_code relocate_start(struct relocation *relocation)
+{
+	struct deadline deadline = deadline_in(relocation->timeout_ms);
+	char why[REASON_MAX];
+	xmlDoc *cib;
+	int r = cluster_read(CLUSTER_CIB, &deadline, &cib, why);
+
+	if (r < 0)
+		return cli_error(0, cluster_hint(r), "nothing was done: %s", why);
+	if (relocate_check_conflicts(relocation, arena_own_xml(cib), NULL) != EXIT_OK)
+		return EXIT_REFUSED;
+	relocate_prepare_migrations(relocation);
+	return EXIT_OK;
 }
 
 void relocate_set_times(struct relocation *relocation)
@@ -559,7 +591,7 @@ static int await_move(struct relocation *relocation)
 	return relocate_poll_until(relocation, is_cluster_idle, 1);
 }
 
-bool relocate_move(struct relocation *relocation)
+enum exit_code relocate_move(struct relocation *relocation)
 {
 	const struct service_moves *services = &relocation->record->services;
 	struct deadline deadline;
@@ -569,18 +601,19 @@ bool relocate_move(struct relocation *relocation)
 	relocate_begin(relocation);
 	relocate_set_failback_times(relocation);
 	extend_for_migrations(relocation);
-	relocate_prepare_migrations(relocation);
+	if (relocate_start(relocation) != EXIT_OK)
+		return EXIT_REFUSED;
 	r = write_constraints(relocation, 1, 0);
 	if (r < 0 && r != -ETIMEDOUT) { /* after a timeout they may have been written */
 		relocate_remove_limit(relocation);
-		return false;
+		return EXIT_PROBLEM;
 	}
 	r = await_move(relocation);
 	if (r < 0) {
 		relocate_record_problem(relocation,
 			"the move is incomplete: %s (the cluster continues it; run the same command again to resume)",
 			relocate_explain(r));
-		return false;
+		return EXIT_PROBLEM;
 	}
 	relocate_remove_limit(relocation);
 	deadline = deadline_in(relocation->timeout_ms);
@@ -598,7 +631,7 @@ bool relocate_move(struct relocation *relocation)
 				"'%s' does not run on '%s' (relevo status and relevo log show why)",
 				service->id, service->home);
 	}
-	return !*relocation->record->problem;
+	return *relocation->record->problem ? EXIT_PROBLEM : EXIT_OK;
 }
 
 /* Services that were not predicted to move must have kept running. */
@@ -627,7 +660,8 @@ bool relocate_round_trip(struct relocation *relocation)
 	relocation->failback_time =
 		relocation->constraints.failback_from; /* even if the write times out */
 	relocate_begin(relocation);
-	relocate_prepare_migrations(relocation);
+	if (relocate_start(relocation) != EXIT_OK)
+		return false;
 	r = write_constraints(relocation, 1, 0);
 	if (r < 0 && r != -ETIMEDOUT) {
 		relocate_remove_limit(relocation);

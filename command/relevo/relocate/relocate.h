@@ -10,6 +10,16 @@
 
 #include "relocate/relocation.h"
 
+/* Refuses if an activity in `cib` is in conflict (cluster/conflicts.h). `output` gets warnings. */
+enum exit_code relocate_check_conflicts(
+	const struct relocation *relocation, const xmlDoc *cib, FILE *output);
+
+/*
+ * The first change of a move, a drain or a drill: prepares its migrations. It checks for conflicts
+ * again, because the user may have answered the prompt hours later.
+ */
+enum exit_code relocate_start(struct relocation *relocation);
+
 /*
  * Waits until the cluster has been idle for `grace_ms`, and old connections have ended. Returns 0
  * or -errno.
@@ -45,15 +55,15 @@ int relocate_fail_back(
 
 /*
  * Moves each service that has a change to its `home`, whatever that does to other services, and
- * removes the constraints. A second signal leaves the rest to the cluster. Reports a failure, and
- * returns false, if not all services have arrived.
+ * removes the constraints. A second signal leaves the rest to the cluster. Reports a failure,
+ * which is a problem if not all services have arrived.
  */
-bool relocate_move(struct relocation *relocation);
+enum exit_code relocate_move(struct relocation *relocation);
 
 /*
  * Fails over and back. SIGINT, SIGTERM and SIGHUP end the failover early. Another signal, during
  * the failback, leaves the rest to the cluster. Problems are stored in the record. Returns false if
- * the CIB refused the constraints, so that nothing was changed.
+ * there is a conflict or the CIB refused the constraints, so that nothing was changed.
  */
 bool relocate_round_trip(struct relocation *relocation);
 

@@ -14,9 +14,12 @@
 #include "cli/arena.h"
 #include "cli/prompt.h"
 #include "cli/words.h"
+#include "cluster/activity.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/drain_state.h"
 #include "cluster/history.h"
+#include "cluster/host_lookup.h"
+#include "cluster/relocation_state.h"
 #include "cluster/scheduler.h"
 #include "fencing/sbd_config.h"
 #include "relocate/failback_check.h"
@@ -24,7 +27,6 @@
 #include "relocate/relocate.h"
 #include "relocate/relocation.h"
 #include "relocate/relocation_migrations.h"
-#include "relocate/relocation_state.h"
 #include "relocate/timed_constraints.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
@@ -39,8 +41,7 @@
 
 struct takeover {
 	struct resumption *resumption;
-	struct relocation_state earlier;
-	const char *description;
+	struct activity earlier;
 	struct relocation relocation;
 	struct relocation_record record;
 };
@@ -62,48 +63,49 @@ static bool finishes_earlier(const struct takeover *takeover)
 }
 
 /* True if the present command drains the drained node or site again, or ends its drain. */
-static bool concerns_drain(const struct relocation_marker *command, const xmlDoc *cib)
+static bool concerns_drain(
+	const struct relocation_marker *command, const xmlNode *cib, const char *drained)
 {
-	const char *drained = xml_get(drain_next_constraint(cib, NULL), "node");
+	const xmlNode *node = cib_node_by_name(cib, drained);
 
-	if (command->kind != RELOCATION_DRAIN && command->kind != RELOCATION_FAILBACK)
-		return false;
-	cib_each_node (node, xmlDocGetRootElement(cib))
-		if (xml_is(node, "uname", drained))
-			return host_name_equal(drained, command->name) ||
-			       strcmp(cib_site(node), command->name) == 0;
-	return false;
+	return (command->kind == RELOCATION_DRAIN || command->kind == RELOCATION_FAILBACK) &&
+	       node &&
+	       (host_name_equal(drained, command->name) ||
+		       strcmp(cib_site(node), command->name) == 0);
 }
 
-static bool find_earlier(
-	const struct relocation_marker *command, const xmlDoc *cib, struct relocation_state *ret)
+/* The relocation that the present command has to wait for or to complete, or NULL. */
+static const struct activity *find_earlier(
+	const struct relocation_marker *command, const xmlNode *cib)
 {
-	if (relocation_find_timed(cib, time(NULL), ret))
-		return true;
+	struct activity *all = activities_list(cib, NULL, time(NULL));
+	const struct activity *relocation = activities_find(all, ACTIVITY_RELOCATION, NULL);
+	const struct activity *drain = activities_find(all, ACTIVITY_DRAIN, NULL);
+
+	if (relocation || !drain || !concerns_drain(command, cib, drain->node))
+		return relocation;
 	/* The failback of a complete drain does its own waiting. */
-	return relocation_find_drain(cib, ret) && concerns_drain(command, cib) &&
-	       (ret->has_marker || command->kind == RELOCATION_DRAIN);
+	return drain->has_marker || command->kind == RELOCATION_DRAIN ? drain : NULL;
 }
 
 static enum exit_code refuse_busy(const struct takeover *takeover)
 {
-	const struct relocation_state *earlier = &takeover->earlier;
-	auto_free char *command = relocation_finish_command(earlier);
+	const struct activity *earlier = &takeover->earlier;
 
-	if (earlier->owner == OWNER_RUNS)
+	if (earlier->state == OPERATION_RUNNING)
 		return cli_error(0, "wait for it", "not now: %s is under way on %s",
-			takeover->description, earlier->marker.node);
-	if (earlier->owner == OWNER_GONE)
-		return cli_error(0, arena_printf("%s moves its services back", command),
-			"not now: %s was interrupted", takeover->description);
-	return cli_error(0, arena_printf("if it was interrupted, run %s", command),
-		"not now: %s has not finished", takeover->description);
+			takeover->earlier.description, earlier->marker.node);
+	if (earlier->state == OPERATION_INTERRUPTED)
+		return cli_error(0, arena_printf("%s moves its services back", earlier->finish),
+			"not now: %s was interrupted", takeover->earlier.description);
+	return cli_error(0, arena_printf("if it was interrupted, run %s", earlier->finish),
+		"not now: %s has not finished", takeover->earlier.description);
 }
 
 static enum exit_code report_unfinished(const struct takeover *takeover, const char *why)
 {
 	cli_error(0, "run the same command again to resume", "%s is still unfinished: %s",
-		takeover->description, why);
+		takeover->earlier.description, why);
 	return EXIT_PROBLEM;
 }
 
@@ -210,17 +212,15 @@ static enum exit_code remove_leftovers(struct takeover *takeover)
 static int is_still_there(const struct takeover *takeover, char why[REASON_MAX])
 {
 	struct deadline deadline = deadline_in(takeover->relocation.timeout_ms);
-	struct relocation_state now;
+	const struct activity *now;
 	xmlDoc *cib = NULL;
 	int r = cluster_read(CLUSTER_CIB, &deadline, &cib, why);
 
 	if (r < 0)
 		return r;
-	r = find_earlier(takeover->resumption->command, cib, &now) &&
-	    now.marker.kind == takeover->earlier.marker.kind &&
-	    strcmp(now.marker.process, takeover->earlier.marker.process) == 0;
-	xmlFreeDoc(cib);
-	return r;
+	now = find_earlier(takeover->resumption->command, xmlDocGetRootElement(arena_own_xml(cib)));
+	return now && now->marker.kind == takeover->earlier.marker.kind &&
+	       strcmp(now->marker.process, takeover->earlier.marker.process) == 0;
 }
 
 /* The cluster is idle. With `fails_back`, a drill's services return; otherwise nothing moves. */
@@ -248,19 +248,19 @@ static enum exit_code complete_earlier(struct takeover *takeover, bool fails_bac
 /* Asks the earlier command's host whether that process runs. These commands do not require ssh. */
 static void ask_for_owner(struct takeover *takeover)
 {
-	struct relocation_state *earlier = &takeover->earlier;
+	struct activity *earlier = &takeover->earlier;
 	const struct words *process = words_split(earlier->marker.process);
 	auto_free char *reply = NULL;
 
-	if (earlier->owner != OWNER_UNKNOWN || process->count != 2 ||
+	if (earlier->state != OPERATION_UNKNOWN || process->count != 2 ||
 		!history_node(xmlDocGetRootElement(takeover->relocation.cib), earlier->marker.node))
 		return;
 	reply = host_run(takeover->resumption->command->node, earlier->marker.node,
 		shell_command("relevo_process_state %p", process), QUERY_MS, NULL);
 	if (reply && strcmp(reply, "runs\n") == 0)
-		earlier->owner = OWNER_RUNS;
+		earlier->state = OPERATION_RUNNING;
 	else if (reply && strcmp(reply, "gone\n") == 0)
-		earlier->owner = OWNER_GONE;
+		earlier->state = OPERATION_INTERRUPTED;
 }
 
 /* A drill also waits while the cluster is idle, so no grace period shows that it has ended. */
@@ -268,29 +268,29 @@ static enum exit_code check_drill(const struct takeover *takeover, bool fails_ba
 {
 	const struct resumption *resumption = takeover->resumption;
 
-	if (takeover->earlier.owner == OWNER_GONE)
+	if (takeover->earlier.state == OPERATION_INTERRUPTED)
 		return !fails_back && timed_constraints_keep_away(
 					      takeover->relocation.cib, time(NULL))
 			       ? refuse_busy(takeover)
 			       : EXIT_OK;
-	if (takeover->earlier.owner == OWNER_RUNS || !resumption->ends_drill)
+	if (takeover->earlier.state == OPERATION_RUNNING || !resumption->ends_drill)
 		return refuse_busy(takeover);
 	cli_print_line(resumption->output,
 		"This node cannot tell whether %s is still running. If it is, the services may return to a node that is about to be reset.",
-		takeover->description);
+		takeover->earlier.description);
 	return cli_confirm(resumption->yes, NULL, resumption->output);
 }
 
 /* How long the cluster must stay idle before the earlier command's constraints are changed. */
 static long find_grace_ms(const struct takeover *takeover)
 {
-	const struct relocation_state *earlier = &takeover->earlier;
+	const struct activity *earlier = &takeover->earlier;
 	long wait_s = fence_watchdog_wait(xmlDocGetRootElement(takeover->relocation.cib));
 
 	if (earlier->marker.kind == RELOCATION_DRAIN && !earlier->has_marker)
 		return 0;
 	if (earlier->marker.kind != RELOCATION_DRILL)
-		return earlier->owner == OWNER_GONE ? 0 : GRACE_MS;
+		return earlier->state == OPERATION_INTERRUPTED ? 0 : GRACE_MS;
 	/* The node looks healthy until its watchdog resets it. */
 	if (strcmp(earlier->marker.detail, "watchdog") == 0)
 		return 1000 * (wait_s < 0 ? 2 * sbd_config_watchdog() : wait_s);
@@ -311,7 +311,7 @@ static enum exit_code release_drain(const struct takeover *takeover)
 
 static enum exit_code take_over(struct takeover *takeover)
 {
-	const struct relocation_state *earlier = &takeover->earlier;
+	const struct activity *earlier = &takeover->earlier;
 	struct resumption *resumption = takeover->resumption;
 	struct relocation *relocation = &takeover->relocation;
 	bool is_drill = earlier->marker.kind == RELOCATION_DRILL;
@@ -325,15 +325,15 @@ static enum exit_code take_over(struct takeover *takeover)
 	ask_for_owner(takeover);
 	if (is_drill)
 		code = check_drill(takeover, fails_back);
-	else if (earlier->owner == OWNER_RUNS && !is_drain)
+	else if (earlier->state == OPERATION_RUNNING && !is_drain)
 		code = refuse_busy(takeover);
 	else if (earlier->marker.kind == RELOCATION_FAILBACK)
 		code = release_drain(takeover);
 	if (code != EXIT_OK)
 		return code;
 	if (!is_complete_drain)
-		cli_print_line(
-			resumption->output, "Waiting: %s is unfinished", takeover->description);
+		cli_print_line(resumption->output, "Waiting: %s is unfinished",
+			takeover->earlier.description);
 	else if (!scheduler_is_idle(takeover->record.services.document))
 		cli_print_line(resumption->output, "Waiting: the cluster is busy");
 	r = relocate_await_idle(relocation, find_grace_ms(takeover));
@@ -372,7 +372,7 @@ static enum exit_code sweep_expired(struct takeover *takeover)
 		if (takeover->earlier.marker.kind == RELOCATION_FAILBACK && !migration->place)
 			relocate_record_problem(relocation,
 				"%s has expired, and '%s' has not returned (relevo move moves it)",
-				takeover->description, migration->id);
+				takeover->earlier.description, migration->id);
 	}
 	if (!*takeover->record.problem && finishes_earlier(takeover))
 		report_services_down(relocation);
@@ -394,13 +394,11 @@ static void inherit_migrations(struct takeover *takeover)
 				services->each[i].change = MOVE_LIVE;
 }
 
-static enum exit_code resume_earlier(struct resumption *resumption,
-	const struct relocation_state *earlier, const xmlDoc *cib,
-	enum exit_code (*resume)(struct takeover *takeover))
+static enum exit_code resume_earlier(struct resumption *resumption, const struct activity *earlier,
+	const xmlDoc *cib, enum exit_code (*resume)(struct takeover *takeover))
 {
 	struct takeover *takeover = arena_alloc(sizeof(*takeover));
 	struct deadline deadline = deadline_in(resumption->timeout_ms);
-	auto_free char *description = relocation_describe(earlier);
 	char why[REASON_MAX];
 	xmlDoc *reply = NULL;
 	enum exit_code code;
@@ -410,7 +408,6 @@ static enum exit_code resume_earlier(struct resumption *resumption,
 		return cli_error(0, cluster_hint(r), "%s", why);
 	takeover->resumption = resumption;
 	takeover->earlier = *earlier;
-	takeover->description = arena_printf("%s", description);
 	takeover->record.name = "its node";
 	takeover->relocation = (struct relocation){
 		.record = &takeover->record,
@@ -431,10 +428,31 @@ static enum exit_code resume_earlier(struct resumption *resumption,
 	return code;
 }
 
+/* A site comes before a node that is spelled differently. An unknown name is refused later. */
+static const char *spell_node(const xmlNode *cib, const char *name, bool may_be_site)
+{
+	const char *found = host_lookup_in_cib(cib, name);
+
+	cib_each_node (node, cib)
+		if (may_be_site && strcmp(cib_site(node), name) == 0)
+			return name;
+	return found ? found : name;
+}
+
+static void spell_names(const xmlNode *cib, struct relocation_marker *command)
+{
+	if (command->kind == RELOCATION_MOVE)
+		command->detail = spell_node(cib, command->detail, false);
+	else if (strcmp(command->detail, "move") != 0)
+		command->name = spell_node(cib, command->name,
+			command->kind != RELOCATION_DRILL || strcmp(command->detail, "site") == 0);
+}
+
 enum exit_code relocate_resume(struct resumption *resumption)
 {
 	struct deadline deadline = deadline_in(resumption->timeout_ms);
-	struct relocation_state earlier;
+	const struct activity *earlier;
+	struct activity expired = { 0 };
 	enum exit_code code = EXIT_OK;
 	char why[REASON_MAX];
 	xmlDoc *cib = NULL;
@@ -442,13 +460,17 @@ enum exit_code relocate_resume(struct resumption *resumption)
 
 	if (r < 0)
 		return cli_error(0, cluster_hint(r), "%s", why);
-	if (!relocation_find_timed(cib, time(NULL), &earlier) &&
-		relocation_marker_read(cib, TIMED_PREFIX, &earlier.marker))
-		code = resume_earlier(resumption, &earlier, cib, sweep_expired);
-	if (code == EXIT_OK && find_earlier(resumption->command, cib, &earlier) &&
-		(!resumption->ends_drill || earlier.marker.kind == RELOCATION_DRILL))
-		code = resume_earlier(resumption, &earlier, cib, take_over);
-	xmlFreeDoc(cib);
+	spell_names(xmlDocGetRootElement(arena_own_xml(cib)), resumption->command);
+	expired.expires = timed_constraints_expiry(cib);
+	if (expired.expires <= time(NULL) &&
+		relocation_marker_read(cib, TIMED_PREFIX, &expired.marker)) {
+		activity_describe_relocation(&expired);
+		code = resume_earlier(resumption, &expired, cib, sweep_expired);
+	}
+	earlier = find_earlier(resumption->command, xmlDocGetRootElement(cib));
+	if (code == EXIT_OK && earlier &&
+		(!resumption->ends_drill || earlier->marker.kind == RELOCATION_DRILL))
+		code = resume_earlier(resumption, earlier, cib, take_over);
 	return code;
 }
 

@@ -10,12 +10,13 @@
 #include <stdio.h>
 
 #include "cli/message.h"
-#include "relocate/relocation_marker.h"
+#include "cluster/relocation_marker.h"
 
 struct resumption {
-	const struct relocation_marker *command; /* the present one */
-	bool ends_drill;                         /* relevo drill --end */
-	bool yes;                                /* do not prompt */
+	struct relocation_marker
+		*command; /* the present one; gets the cluster's spelling of its node */
+	bool ends_drill;  /* relevo drill --end */
+	bool yes;         /* do not prompt */
 	long limit_ms, timeout_ms;
 	FILE *output;
 

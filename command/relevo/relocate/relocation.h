@@ -11,8 +11,8 @@
 
 #include "base/log.h"
 #include "cli/message.h"
+#include "cluster/relocation_marker.h"
 #include "relocate/migrations.h"
-#include "relocate/relocation_marker.h"
 #include "relocate/relocation_record.h"
 #include "relocate/service_moves.h"
 #include "relocate/timed_constraints.h"

@@ -18,7 +18,6 @@
 #include "base/host_name.h"
 #include "base/state.h"
 #include "base/xml.h"
-#include "base/xml_index.h"
 #include "cib/cib.h"
 #include "cib/constraint_lookup.h"
 #include "cli/arena.h"
@@ -61,44 +60,19 @@ static int delete_by_token(const char *token, char why[REASON_MAX])
 		&deadline, why);
 }
 
-static const xmlNode *find_owner(const xmlNode *location)
-{
-	const xmlNode *first = xml_child(xml_child(location, "rule"), "expression");
-
-	return first ? xml_next(first, "expression") : NULL;
-}
-
-const char *hold_ban_host(const xmlNode *location)
-{
-	return xml_get(find_owner(location), "value");
-}
-
-struct found_ban {
-	const char *host, *token; /* "" if they are unknown */
-	bool has_replicas;
-};
-
-/* True if the resource has a ban. */
-static bool find_ban(const char *resource, struct found_ban *ret)
+/* The hold of a resource in the present CIB, or NULL. */
+static const struct activity *find_ban(const char *resource, const xmlNode **ret_primitive)
 {
 	struct deadline deadline = deadline_in(CIB_TIMEOUT_MS);
-	const xmlNode *location, *primitive;
 	char why[REASON_MAX];
-	xmlDoc *cib;
-	bool found;
+	const xmlNode *cib;
+	xmlDoc *document;
 
-	if (cluster_read(CLUSTER_CIB, &deadline, &cib, why) < 0)
-		return false;
-	location = xml_child_by_id(
-		xml_child(cib_configuration(xmlDocGetRootElement(cib)), "constraints"),
-		"rsc_location", arena_printf(CONSTRAINT_RESTORE "%s", resource));
-	primitive = cib_find_primitive(xmlDocGetRootElement(cib), resource);
-	found = location;
-	ret->host = arena_printf("%s", hold_ban_host(location));
-	ret->token = arena_printf("%s", xml_get(find_owner(location), "id"));
-	ret->has_replicas = primitive && hold_replicas_of(primitive).names.count;
-	xmlFreeDoc(cib);
-	return found;
+	if (cluster_read(CLUSTER_CIB, &deadline, &document, why) < 0)
+		return NULL;
+	cib = xmlDocGetRootElement(arena_own_xml(document));
+	*ret_primitive = cib_find_primitive(cib, resource);
+	return activities_find(activities_list(cib, NULL, time(NULL)), ACTIVITY_HOLD, resource);
 }
 
 static bool is_down(const char *host)
@@ -141,7 +115,8 @@ enum exit_code hold_ban_write(struct hold_ban *ret, const char *resource)
 {
 	struct deadline deadline = deadline_in(CIB_TIMEOUT_MS);
 	char self[CLUSTER_NAME_MAX], why[REASON_MAX];
-	struct found_ban found;
+	const struct activity *found;
+	const xmlNode *primitive = NULL;
 	auto_close int lock = -1;
 	int r;
 
@@ -157,12 +132,13 @@ enum exit_code hold_ban_write(struct hold_ban *ret, const char *resource)
 	if (flock(lock, LOCK_EX | LOCK_NB) < 0)
 		return refuse_busy(resource, self);
 	r = create_ban(ret, self, why);
-	if (r < 0 && find_ban(resource, &found)) {
-		if (!*found.host || !has_ended(resource, self, found.host))
-			return refuse_busy(resource, found.host);
+	found = r < 0 ? find_ban(resource, &primitive) : NULL;
+	if (found) {
+		if (!*found->owner || !has_ended(resource, self, found->owner))
+			return refuse_busy(resource, found->owner);
 		ret->was_left = true;
-		ret->has_replicas = found.has_replicas;
-		r = delete_by_token(found.token, why);
+		ret->has_replicas = primitive && hold_replicas_of(primitive).names.count;
+		r = delete_by_token(found->constraint, why);
 		if (r == 0)
 			r = create_ban(ret, self, why);
 	}
@@ -237,12 +213,13 @@ enum exit_code hold_ban_delete_stale(
 	const char *resource, const struct hold_replicas *replicas, const struct words *hosts)
 {
 	struct deadline deadline = deadline_in(CIB_TIMEOUT_MS);
+	const xmlNode *primitive;
+	const struct activity *found = find_ban(resource, &primitive);
 	char self[CLUSTER_NAME_MAX];
-	struct found_ban found;
 	struct hold_ban ban;
 	enum exit_code code;
 
-	if (!find_ban(resource, &found) || !*found.host)
+	if (!found || !*found->owner)
 		return EXIT_OK;
 	cluster_own_name(self, &deadline);
 	if (check_demoted(self, *hosts, replicas) != EXIT_OK ||

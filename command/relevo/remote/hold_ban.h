@@ -6,10 +6,10 @@
 #ifndef RELEVO_HOLD_BAN_H
 #define RELEVO_HOLD_BAN_H
 
-#include <libxml/tree.h>
 #include <stdbool.h>
 
 #include "cli/message.h"
+#include "cluster/activity.h"
 #include "remote/hold_replicas.h"
 
 struct hold_ban {
@@ -20,9 +20,6 @@ struct hold_ban {
 	bool has_replicas; /* if so: the VM has replicas, which that command may have left primary
 			    */
 };
-
-/* Pure: the host of the command that has written a ban; "" for the ban of an earlier release. */
-const char *hold_ban_host(const xmlNode *location);
 
 /* Both report a failure. After a success of the first, the caller closes `lock` at the end. */
 enum exit_code hold_ban_write(struct hold_ban *ret, const char *resource);

@@ -26,6 +26,7 @@
 #include "cli/repeat_command.h"
 #include "cli/subcommand.h"
 #include "cli/words.h"
+#include "cluster/activity.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/operation_state.h"
 
@@ -259,11 +260,12 @@ void operation_hold_lease(const char *key)
 void operation_warn_of_join(const xmlDoc *cib)
 {
 	auto_free char *conf = cluster_from_file() ? NULL : corosync_conf_load();
-	struct operations operations;
+	bool is_unfinished = corosync_conf_is_unfinished(conf);
 
-	operations_read(&operations, xmlDocGetRootElement(cib));
-	if (operations_find(&operations, "join") || corosync_conf_is_unfinished(conf))
+	for (const struct activity *one = activities_read(xmlDocGetRootElement(cib)); one;
+		one = one->next)
+		is_unfinished |= strcmp(one->name, "join") == 0;
+	if (is_unfinished)
 		cli_report("cluster",
 			"warning: relevo join has not finished, so VMs may not fail over (see relevo status)");
-	operations_free(&operations);
 }

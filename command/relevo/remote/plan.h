@@ -60,9 +60,10 @@ struct plan_lock {
 #define PLAN_UNCHECKED 77
 
 struct plan {
-	const char *subject; /* the VM's name, or "cluster": names the lock, and begins messages */
-	const char *self;    /* this node */
-	const char *hosts;   /* all that it concerns, "a b" */
+	const char
+		*subject;  /* a resource's id, or "cluster": names the lock, and begins messages */
+	const char *self;  /* this node */
+	const char *hosts; /* all that it concerns, "a b" */
 	struct operation *operation; /* recorded while the plan is unfinished, or NULL */
 	struct commands locate;      /* prints the VM's host, for `follows_guest` */
 	const char *confirm;         /* what the user types to agree; NULL: y */

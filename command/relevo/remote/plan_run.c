@@ -25,6 +25,8 @@
 #include "cli/progress.h"
 #include "cli/prompt.h"
 #include "cli/words.h"
+#include "cluster/cluster_tools.h"
+#include "cluster/conflicts.h"
 #include "remote/operation.h"
 #include "remote/plan.h"
 #include "remote/script_library.h"
@@ -354,9 +356,37 @@ int plan_await_lock(const struct plan *plan, const struct plan_lock *lock, long 
 	}
 }
 
+/*
+ * A command on a host whose lock was not tested shows only in the CIB, such as a restore, which
+ * needs no ssh. The lock of "cluster" and those with a dot belong to no resource.
+ */
+static enum exit_code check_other_hosts(const struct plan *plan, const struct plan_lock *lock)
+{
+	struct deadline deadline = deadline_in(QUERY_MS);
+	struct intent intent = { .kind = INTENT_LOCK, .nodes = *words_split(lock->hosts) };
+	char why[REASON_MAX];
+	xmlDoc *cib;
+	int r;
+
+	if (*lock->name == '.' || strcmp(lock->name, "cluster") == 0)
+		return EXIT_OK;
+	r = cluster_read(CLUSTER_CIB, &deadline, &cib, why);
+	if (r == -ENOENT || r == -ENOTCONN) /* no cluster runs here */
+		return EXIT_OK;
+	if (r < 0)
+		return cli_error(0, cluster_hint(r),
+			"nothing was done: cannot tell whether another command is changing %s: %s",
+			lock->what, why);
+	words_add(&intent.resources, lock->name);
+	words_add(&intent.nodes, plan->self);
+	return conflicts_check(xmlDocGetRootElement(arena_own_xml(cib)), &intent, stderr);
+}
+
 static int take_lock(const struct plan *plan, const struct plan_lock *lock)
 {
-	return plan_await_lock(plan, lock, 0);
+	auto_close int fd = plan_await_lock(plan, lock, 0);
+
+	return fd >= 0 && check_other_hosts(plan, lock) == EXIT_OK ? steal_fd(&fd) : -1;
 }
 
 int plan_lock(const struct plan *plan)

@@ -35,11 +35,12 @@ int plan_open_lock(const char *path);
 
 /*
  * Only one command may change a subject at a time. It holds the lock on its own host, and checks
- * that the lock is free on the others. Returns a descriptor, or reports why not and returns -1.
+ * that the lock is free on the others, and that no activity is in conflict (cluster/conflicts.h).
+ * Returns a descriptor, or reports why not and returns -1.
  */
 int plan_lock(const struct plan *plan);
 
-/* The same for any lock, but it waits while another command has it. */
+/* Takes a lock that belongs to no resource, and waits while another command has it. */
 int plan_await_lock(const struct plan *plan, const struct plan_lock *lock, long wait_ms);
 
 /* Runs the plan's checks, and reports the first that fails. */

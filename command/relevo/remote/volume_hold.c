@@ -12,6 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/cleanup.h"
 #include "base/deadline.h"
 #include "cli/arena.h"
 #include "drbd/device_writer.h"
@@ -55,12 +56,13 @@ static bool must_keep_ban(enum phase phase)
 /* In a session of its own, which the signals of a terminal do not reach. */
 static _Noreturn void release_at_end(int pipe)
 {
+	static const int ignored[] = { SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGPIPE };
 	char phase = BANNED;
 	ssize_t size;
 
 	setsid();
-	signal(SIGTERM, SIG_IGN);
-	signal(SIGPIPE, SIG_IGN);
+	for (size_t i = 0; i < ARRAY_SIZE(ignored); i++)
+		signal(ignored[i], SIG_IGN);
 	do
 		size = read(pipe, &phase, 1);
 	while (size > 0 || (size < 0 && errno == EINTR));

@@ -6,14 +6,14 @@
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
+#include <time.h>
 
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/file.h"
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/constraint_lookup.h"
 #include "cli/arena.h"
+#include "cluster/activity.h"
 #include "cluster/cib_draft.h"
 #include "cluster/cluster_tools.h"
 
@@ -27,22 +27,14 @@ static const char *name_constraint(const char *resource, const char *disk)
 	return arena_printf(CONSTRAINT_INCOMPLETE "%s.%s", resource, disk);
 }
 
-const char *incomplete_disk_of(const xmlNode *location)
-{
-	const char *id = xml_get(location, "id"), *dot = strrchr(id, '.');
-
-	if (!dot || strncmp(id, CONSTRAINT_INCOMPLETE, strlen(CONSTRAINT_INCOMPLETE)) != 0)
-		return NULL;
-	return dot + 1;
-}
-
 struct words incomplete_disks_list(const xmlNode *cib, const char *resource)
 {
 	struct words disks = { 0 };
 
-	xml_each (location, xml_child(cib_configuration(cib), "constraints"), "rsc_location")
-		if (incomplete_disk_of(location) && xml_is(location, "rsc", resource))
-			words_add(&disks, arena_printf("%s", incomplete_disk_of(location)));
+	for (const struct activity *one = activities_list(cib, NULL, time(NULL)); one;
+		one = one->next)
+		if (one->kind == ACTIVITY_INCOMPLETE && strcmp(one->resource, resource) == 0)
+			words_add(&disks, arena_printf("%s", one->disk));
 	return disks;
 }
 

@@ -12,9 +12,6 @@
 #include "base/log.h"
 #include "cli/words.h"
 
-/* Pure: the disk that a constraint marks as incomplete, or NULL. */
-const char *incomplete_disk_of(const xmlNode *location);
-
 /* The incomplete disks of a resource, in the arena. */
 struct words incomplete_disks_list(const xmlNode *cib, const char *resource);
 

@@ -10,7 +10,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "balancing/served.h"
 #include "base/cleanup.h"
@@ -26,7 +25,8 @@
 #include "cluster/cluster_state.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/constraints.h"
-#include "cluster/drain_state.h"
+#include "cluster/host_lookup.h"
+#include "cluster/relocation_marker.h"
 #include "cluster/resource_status.h"
 #include "cluster/scheduler.h"
 #include "health/preflight.h"
@@ -35,7 +35,6 @@
 #include "relocate/relocate.h"
 #include "relocate/relocate_resume.h"
 #include "relocate/relocation.h"
-#include "relocate/relocation_marker.h"
 #include "relocate/relocation_migrations.h"
 #include "relocate/relocation_record.h"
 #include "relocate/service_moves.h"
@@ -103,24 +102,6 @@ static bool is_available_node(const struct cluster_state *state, int node)
 	return state->node[node].state == NODE_ONLINE || state->node[node].state == NODE_JOINING;
 }
 
-/* The node that the user named, or else the service's preferred node; -1 if there is none. */
-static int find_target(const struct move *move, const struct cluster_service *service)
-{
-	const char *name = move->node ? move->node : service->home;
-
-	return name ? cluster_node_number(&move->query.cluster, name) : -1;
-}
-
-static enum exit_code refuse_node(const struct move *move)
-{
-	const struct cluster_state *state = &move->query.cluster;
-	char hint[NAME_LIST_MAX] = "";
-
-	for (int i = 0; i < state->nodes; i++)
-		name_list_add(hint, "there are ", state->node[i].name);
-	return cli_error(0, hint, "'%s' is not a node", move->node);
-}
-
 /* Names the service or its DRBD resource if that is banned from the node; otherwise NULL. */
 static const char *find_banned(
 	const struct cluster_state *state, const struct cluster_service *service, int node)
@@ -141,17 +122,17 @@ static enum exit_code choose_named(struct move *move, int number)
 {
 	const struct cluster_state *state = &move->query.cluster;
 	const struct cluster_service *service = &state->service[number];
-	int target = find_target(move, service);
+	int target = service->home ? cluster_node_number(state, service->home) : -1;
 
 	if (!is_movable(service))
 		return cli_error(0, "relevo drain NODE drains a node",
 			"'%s' runs on several nodes at once", service->name);
+	if (move->node && (target = host_require_node(state, move->node)) < 0)
+		return EXIT_REFUSED;
 	if (target < 0)
-		return move->node
-			       ? refuse_node(move)
-			       : cli_error(0, "name a node in place of --home",
-					 "'%s' has no preferred node: no location constraint prefers one node",
-					 service->name);
+		return cli_error(0, "name a node in place of --home",
+			"'%s' has no preferred node: no location constraint prefers one node",
+			service->name);
 	if (!node_set_any(service->on) || service->lost)
 		return cli_error(0, "relevo status shows why", "'%s' does not run", service->name);
 	if (node_set_has(service->on, target))
@@ -249,19 +230,6 @@ static int report_skipped(const struct move *move)
 	return count;
 }
 
-/* Refuses while a drain, a drill or another move is in progress. */
-static enum exit_code check_other_relocations(const struct cluster_state *state)
-{
-	const xmlNode *drained = drain_next_constraint(state->cib->doc, NULL);
-
-	if (drained)
-		return cli_error(0, "relevo drain NODE --end moves its services back",
-			"not now: '%s' is drained", xml_get(drained, "node"));
-	if (timed_constraints_expiry(state->cib->doc) > time(NULL))
-		return cli_error(0, NULL, RELOCATE_BUSY);
-	return EXIT_OK;
-}
-
 /* Reads the cluster's state again, and chooses the target of each service. */
 static enum exit_code choose_targets(struct move *move)
 {
@@ -284,7 +252,9 @@ static enum exit_code choose_targets(struct move *move)
 		code = choose_one(move);
 	else
 		choose_all(move);
-	return code == EXIT_OK && move->count ? check_other_relocations(state) : code;
+	return code == EXIT_OK && move->count
+		       ? relocate_check_conflicts(&move->run, state->cib->doc, NULL)
+		       : code;
 }
 
 /* Judges the moves of all services to their targets. */
@@ -442,7 +412,6 @@ static enum exit_code refuse_target(
 {
 	const xmlNode *primitive = cib_find_primitive(move->query.cluster.cib, service->id);
 	long score = primitive ? constraints_home_score(primitive) : 0;
-	char hint[REASON_MAX];
 
 	if (score + STICKINESS_MARGIN >= CIB_INFINITY &&
 		strcmp(constraints_home(primitive), target) != 0)
@@ -454,10 +423,10 @@ static enum exit_code refuse_target(
 			"crm_resource --clear --resource NAME ends an earlier move; "
 			"crm_simulate --live-check --show-scores has other reasons",
 			"the cluster would not move '%s' to '%s'", service->top, target);
-	snprintf(hint, sizeof(hint),
-		"to keep it there: crm_resource --resource %s --meta --set-parameter resource-stickiness --parameter-value %ld",
-		service->top, score + STICKINESS_MARGIN);
-	return cli_error(0, hint,
+	return cli_error(0,
+		arena_printf(
+			"to keep it there: crm_resource --resource %s --meta --set-parameter resource-stickiness --parameter-value %ld",
+			service->top, score + STICKINESS_MARGIN),
 		"'%s' would leave '%s' again at once: its resource-stickiness is too low",
 		service->top, target);
 }
@@ -571,23 +540,18 @@ static enum exit_code confirm_plan(struct move *move)
 	return code;
 }
 
-static void report_arrivals(const struct move *move)
+static enum exit_code move_services(struct move *move)
 {
 	const struct cluster_state *state = &move->query.cluster;
+	enum exit_code code = relocate_move(&move->run);
 
-	for (int i = 0; i < state->services; i++)
+	if (code == EXIT_REFUSED)
+		return code;
+	for (int i = 0; i < state->services && code == EXIT_OK; i++)
 		if (move->target[i] >= 0)
 			cli_print_line(stdout, "%s runs on %s.", state->service[i].name,
 				state->node[move->target[i]].name);
-}
-
-static enum exit_code move_services(struct move *move)
-{
-	bool has_arrived = relocate_move(&move->run);
-
-	if (has_arrived)
-		report_arrivals(move);
-	return relocate_report_restarts(&move->run) && has_arrived ? EXIT_OK : EXIT_PROBLEM;
+	return relocate_report_restarts(&move->run) ? code : EXIT_PROBLEM;
 }
 
 static enum exit_code execute_move(struct move *move)

@@ -28,6 +28,8 @@
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/cluster_tools.h"
+#include "cluster/conflicts.h"
+#include "cluster/host_lookup.h"
 #include "cluster/votes.h"
 #include "health/preflight.h"
 #include "ocf/param.h"
@@ -87,20 +89,12 @@ struct shutdown {
 	char self[CLUSTER_NAME_MAX];
 	struct votes votes;   /* Corosync's members, which it knows even if Pacemaker hangs */
 	xmlDoc *cib;          /* NULL if Pacemaker does not answer */
+	struct words members; /* their names */
 	struct words reboots; /* the members that --reboot names */
+	bool reboots_self;
 	struct preflight preflight;
 	struct plan plan;
 };
-
-/* Those members as "c,d". */
-static const char *list_reboots(const struct shutdown *shutdown)
-{
-	const char *list = "";
-
-	for (int i = 0; i < shutdown->reboots.count; i++)
-		list = arena_printf("%s%s%s", list, i ? "," : "", shutdown->reboots.word[i]);
-	return list;
-}
 
 /*
  * From Pacemaker 2.1.7 on, attrd writes its attributes again after this update. That would undo a
@@ -144,26 +138,19 @@ static const char *write_standby(const xmlDoc *cib, const char *reboot_list)
 	return text;
 }
 
-static bool reboots(const struct shutdown *shutdown, const char *host)
-{
-	for (int i = 0; i < shutdown->reboots.count; i++)
-		if (host_name_equal(shutdown->reboots.word[i], host))
-			return true;
-	return false;
-}
-
 /* The other hosts that reboot, or those that power off. */
 static const char *list_other_hosts(const struct shutdown *shutdown, bool reboot)
 {
-	const char *list = "";
+	struct words hosts = { 0 };
 
-	for (int i = 0; i < shutdown->votes.count; i++) {
-		const char *host = shutdown->votes.node[i].name;
+	for (int i = 0; i < shutdown->members.count; i++) {
+		const char *host = shutdown->members.word[i];
 
-		if (!host_name_equal(host, shutdown->self) && reboots(shutdown, host) == reboot)
-			list = arena_printf("%s%s%s", list, *list ? " " : "", host);
+		if (!host_name_equal(host, shutdown->self) &&
+			words_contain(&shutdown->reboots, host) == reboot)
+			words_add(&hosts, host);
 	}
-	return list;
+	return words_join(&hosts, " ");
 }
 
 static void plan_end(struct plan *plan, const char *hosts, bool reboot, long end_ms)
@@ -210,7 +197,7 @@ static void plan_shutdown(struct shutdown *shutdown, long left_ms, long guests_m
 		step = plan_add_step(plan, shutdown->self,
 			"cibadmin --modify --allow-create --scope status --xml-pipe");
 		step->title = "putting all nodes in standby";
-		step->input = write_standby(shutdown->cib, list_reboots(shutdown));
+		step->input = write_standby(shutdown->cib, words_join(&shutdown->reboots, ","));
 		step->end_ms = 2 * tenth;
 	}
 	step = plan_add_step(plan, plan->hosts, "relevo_stop_domains %ld", guests_ms / 1000);
@@ -218,14 +205,14 @@ static void plan_shutdown(struct shutdown *shutdown, long left_ms, long guests_m
 	step->shows_output = true;
 	step->end_ms = guests_ms + 4 * tenth;
 	step = plan_add_step(plan, plan->hosts, "relevo_stop_cluster_node %s %s",
-		STATE_DIR "/" SHUTDOWN_STATE, list_reboots(shutdown));
+		STATE_DIR "/" SHUTDOWN_STATE, words_join(&shutdown->reboots, ","));
 	step->title = "stopping DRBD and Pacemaker";
 	step->end_ms = guests_ms + 7 * tenth;
 	plan_waits(shutdown, guests_ms + 7 * tenth + tenth / 2);
 	plan_end(plan, list_other_hosts(shutdown, false), false, guests_ms + 8 * tenth + tenth / 2);
 	plan_end(plan, list_other_hosts(shutdown, true), true, guests_ms + 9 * tenth + tenth / 2);
 	/* This one has no time limit, because being late is better than staying on. */
-	plan_end(plan, shutdown->self, reboots(shutdown, shutdown->self), 0);
+	plan_end(plan, shutdown->self, shutdown->reboots_self, 0);
 }
 
 /* The nodes that are not members. Without the CIB they come from corosync.conf. */
@@ -272,8 +259,6 @@ static enum exit_code cancel_shutdown(struct shutdown *shutdown)
 
 static enum exit_code find_hosts(struct shutdown *shutdown, const struct deadline *deadline)
 {
-	const char *list = "";
-
 	if (!votes_ask(&shutdown->votes, deadline))
 		return cli_error(0, "systemctl poweroff shuts down this host alone",
 			"nothing was done: Corosync does not answer here");
@@ -281,23 +266,12 @@ static enum exit_code find_hosts(struct shutdown *shutdown, const struct deadlin
 		return cli_error(0, NULL, "the cluster has %d nodes, and relevo handles at most %d",
 			shutdown->votes.count, PLAN_HOSTS);
 	for (int i = 0; i < shutdown->votes.count; i++)
-		list = arena_printf("%s%s%s", list, i ? " " : "", shutdown->votes.node[i].name);
-	shutdown->plan = (struct plan){
-		.subject = "cluster", .self = shutdown->self, .hosts = list, .best_effort = true
-	};
+		words_add(&shutdown->members, shutdown->votes.node[i].name);
+	shutdown->plan = (struct plan){ .subject = "cluster",
+		.self = shutdown->self,
+		.hosts = words_join(&shutdown->members, " "),
+		.best_effort = true };
 	return EXIT_OK;
-}
-
-/* Adds the members for which `matches` is true to those that reboot, and returns their number. */
-static int add_reboots(
-	struct shutdown *shutdown, const char *name, bool (*matches)(const char *, const char *))
-{
-	int before = shutdown->reboots.count;
-
-	for (int i = 0; i < shutdown->votes.count; i++)
-		if (matches(shutdown->votes.node[i].name, name))
-			words_add(&shutdown->reboots, shutdown->votes.node[i].name);
-	return shutdown->reboots.count - before;
 }
 
 /* An unknown name is only a warning, because the node may be down, and a UPS cannot wait. */
@@ -307,15 +281,20 @@ static enum exit_code find_reboots(struct shutdown *shutdown)
 
 	for (int i = 0; i < names->count; i++) {
 		const char *name = names->word[i];
+		int member = host_lookup(&shutdown->members, name);
 
 		if (!isalnum((unsigned char)*name) && *name != '_')
 			return cli_error(0, "give the name of a node",
 				"nothing was done: --reboot has '%s'", name);
-		if (add_reboots(shutdown, name, host_name_equal) == 0 &&
-			add_reboots(shutdown, name, host_name_matches) == 0)
+		if (member < 0) {
 			cli_report("cluster",
 				"--reboot=%s has no effect: that is not a member of the cluster now",
 				name);
+			continue;
+		}
+		words_add(&shutdown->reboots, shutdown->members.word[member]);
+		shutdown->reboots_self |=
+			host_name_equal(shutdown->members.word[member], shutdown->self);
 	}
 	return EXIT_OK;
 }
@@ -371,7 +350,9 @@ static void describe_shutdown(const struct shutdown *shutdown, long guests_ms)
 		guests_ms / 1000);
 	for (int i = 0; i < shutdown->votes.count; i++)
 		cli_print_line(stdout, "  %s %s", shutdown->votes.node[i].name,
-			reboots(shutdown, shutdown->votes.node[i].name) ? "reboots" : "powers off");
+			words_contain(&shutdown->reboots, shutdown->votes.node[i].name)
+				? "reboots"
+				: "powers off");
 	preflight_print_warnings(&shutdown->preflight, stdout);
 	if (shutdown->preflight.warnings.count)
 		puts("Switch all hosts on afterwards: a VM starts only with a replica that is known to be current.");
@@ -400,7 +381,6 @@ static enum exit_code run_shutdown(char *const operands[], const struct deadline
 	long long began = deadline_now();
 	struct deadline query = deadline_slice(deadline, options.within / 4);
 	char why[REASON_MAX];
-	enum exit_code code;
 
 	(void)operands;
 	if (options.within < WITHIN_MIN_MS)
@@ -417,9 +397,11 @@ static enum exit_code run_shutdown(char *const operands[], const struct deadline
 		cli_report("cluster", "continuing without standby: %s", why);
 	check_replicas(&shutdown);
 	check_members(&shutdown);
-	code = shut_down(&shutdown, options.within - (long)(deadline_now() - began));
-	xmlFreeDoc(shutdown.cib);
-	return code;
+	if (arena_own_xml(shutdown.cib))
+		conflicts_check(xmlDocGetRootElement(shutdown.cib),
+			&(struct intent){ .kind = INTENT_SHUTDOWN, .nodes = shutdown.members },
+			stderr);
+	return shut_down(&shutdown, options.within - (long)(deadline_now() - began));
 }
 
 const struct subcommand shutdown_subcommand = {

@@ -24,6 +24,7 @@
 #include "cli/prompt.h"
 #include "cli/subcommand.h"
 #include "cli/words.h"
+#include "cli/xml_edit.h"
 #include "cluster/allow_list.h"
 #include "cluster/capacity.h"
 #include "cluster/cib_draft.h"
@@ -33,6 +34,7 @@
 #include "cluster/drain_state.h"
 #include "cluster/history.h"
 #include "cluster/memory_use.h"
+#include "cluster/relocation_marker.h"
 #include "cluster/resource_status.h"
 #include "cluster/scheduler.h"
 #include "health/preflight.h"
@@ -43,7 +45,6 @@
 #include "relocate/relocate_resume.h"
 #include "relocate/relocate_site.h"
 #include "relocate/relocation.h"
-#include "relocate/relocation_marker.h"
 #include "relocate/relocation_migrations.h"
 #include "relocate/relocation_record.h"
 #include "relocate/service_moves.h"
@@ -66,17 +67,12 @@ static bool is_drained_node(const struct relocation *relocation, const char *nod
 static void add_constraint(xmlNode *constraints, const struct service_move *service,
 	const char *prefix, const char *node, long score)
 {
-	xmlNode *child = xmlNewChild(constraints, NULL, (const xmlChar *)"rsc_location", NULL);
 	bool promoted = service->kind == MOVE_PROMOTED;
-	char id[512];
+	xmlNode *location = xml_add(constraints, "rsc_location", "id",
+		arena_printf("%s%s%s", prefix, service->top, promoted ? "-promoted" : ""), "rsc",
+		service->top, "node", node, "score", arena_printf("%ld", score), NULL);
 
-	snprintf(id, sizeof(id), "%s%s%s", prefix, service->top, promoted ? "-promoted" : "");
-	xmlNewProp(child, (const xmlChar *)"id", (const xmlChar *)id);
-	xmlNewProp(child, (const xmlChar *)"rsc", (const xmlChar *)service->top);
-	xmlNewProp(child, (const xmlChar *)"node", (const xmlChar *)node);
-	xmlNewProp(child, (const xmlChar *)"score", (const xmlChar *)arena_printf("%ld", score));
-	if (promoted)
-		xmlNewProp(child, (const xmlChar *)"role", (const xmlChar *)"Promoted");
+	xml_set(location, "role", promoted ? "Promoted" : NULL);
 }
 
 /* The first member of a group represents the group. */
@@ -110,7 +106,6 @@ static void add_preferences(const struct relocation *relocation, xmlNode *constr
 	const struct service_moves *services = &relocation->record->services;
 	const xmlNode *cib = xmlDocGetRootElement(relocation->cib);
 	const xmlNode *resource = cib_find_primitive(cib, service->id);
-	char prefix[64];
 	int count = 0;
 
 	if (*to)
@@ -119,8 +114,8 @@ static void add_preferences(const struct relocation *relocation, xmlNode *constr
 		return;
 	cib_each_node (node, cib) {
 		const char *name = xml_get(node, "uname");
+		const char *prefix = arena_printf(DRAIN_AWAY_PREFIX "%d-", ++count);
 
-		snprintf(prefix, sizeof(prefix), DRAIN_AWAY_PREFIX "%d-", ++count);
 		if (host_name_equal(name, to) || is_drained_node(relocation, name) ||
 			!constraints_allow(resource, name))
 			continue;
@@ -235,15 +230,11 @@ static int remove_constraints(struct relocation *relocation)
 static enum exit_code check_health(
 	const struct relocation *relocation, const struct cluster_query *query)
 {
-	const xmlNode *other = drain_next_constraint(relocation->cib, NULL);
 	struct preflight_problems problems = preflight_find_problems(query);
 	struct preflight preflight = { 0 };
 
-	if (other && !is_drained_node(relocation, xml_get(other, "node")))
-		return cli_error(0, "relevo drain --end moves its services back",
-			"not now: '%s' is drained", xml_get(other, "node"));
-	if (timed_constraints_expiry(relocation->cib) > time(NULL))
-		return cli_error(0, NULL, RELOCATE_BUSY);
+	if (relocate_check_conflicts(relocation, relocation->cib, stdout) != EXIT_OK)
+		return EXIT_REFUSED;
 	preflight_check(&problems, ACTION_DRAIN, relocation->constraints.nodes, &preflight);
 	/* An offline node is an obstacle unless it is ignored; a quorum device is no node. */
 	if (preflight.has_ignored_node ||
@@ -489,9 +480,7 @@ static enum exit_code confirm_drain(
 	describe_capacity(relocation);
 	if (moves_nothing(relocation) && !unfit->count)
 		cli_print_line(stdout, "%s has no services to move", name);
-	if (moves_nothing(relocation))
-		return EXIT_OK;
-	if (action != DRAIN_CONFIRM)
+	if (moves_nothing(relocation) || action != DRAIN_CONFIRM)
 		return EXIT_OK;
 	cli_print_line(stdout, "Until %s is back, all services depend on the other nodes.", name);
 	return cli_confirm(drain_options.yes, NULL, stdout);
@@ -531,7 +520,8 @@ static enum exit_code execute_drain(
 	char why[REASON_MAX];
 	int r;
 
-	relocate_prepare_migrations(relocation);
+	if (relocate_start(relocation) != EXIT_OK)
+		return EXIT_REFUSED;
 	r = write_constraints(relocation, add_drain, why);
 	if (r < 0 && r != -ETIMEDOUT) /* after a timeout they may have been written */
 		relocate_remove_limit(relocation);
@@ -592,8 +582,8 @@ static bool find_original_nodes(struct relocation *relocation)
 	struct service_moves *services = &relocation->record->services;
 	bool found = false;
 
-	for (const xmlNode *constraint = drain_next_constraint(relocation->cib, NULL); constraint;
-		constraint = drain_next_constraint(relocation->cib, constraint)) {
+	for (const xmlNode *constraint = NULL;
+		(constraint = drain_next_constraint(relocation->cib, constraint));) {
 		bool promoted = *xml_get(constraint, "role");
 
 		if (!is_drained_node(relocation, xml_get(constraint, "node")))
@@ -619,8 +609,8 @@ static bool has_any_left(const struct relocation *relocation)
 {
 	const struct service_moves *services = &relocation->record->services;
 
-	for (const xmlNode *constraint = drain_next_constraint(relocation->cib, NULL); constraint;
-		constraint = drain_next_constraint(relocation->cib, constraint))
+	for (const xmlNode *constraint = NULL;
+		(constraint = drain_next_constraint(relocation->cib, constraint));)
 		for (int i = 0; i < services->count; i++)
 			if (xml_is(constraint, "rsc", services->each[i].top) &&
 				services->each[i].kind != MOVE_CLONE &&
@@ -723,7 +713,7 @@ enum exit_code drain_host(const char *name, enum drain_action action)
 	enum exit_code code = relocate_resume(&resumption);
 
 	if (code == EXIT_OK && action == DRAIN_END && resumption.repeated)
-		cli_print_line(stdout, "The failback to %s has ended%s.", name,
+		cli_print_line(stdout, "The failback to %s has ended%s.", marker.name,
 			resumption.failed ? " with a problem" : "");
 	else if (code == EXIT_OK)
 		code = query_and_run(&marker, action, resumption.repeated);

@@ -15,6 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
+#include <time.h>
 
 #include "base/cleanup.h"
 #include "base/deadline.h"
@@ -28,9 +29,12 @@
 #include "cli/prompt.h"
 #include "cli/subcommand.h"
 #include "cli/words.h"
+#include "cluster/activity.h"
 #include "cluster/cluster_tools.h"
+#include "cluster/conflicts.h"
 #include "cluster/drain_state.h"
 #include "cluster/history.h"
+#include "cluster/host_lookup.h"
 #include "cluster/node_status.h"
 #include "health/preflight.h"
 #include "health/preflight_live.h"
@@ -136,29 +140,32 @@ static void add_qnetd_host(struct upgrade *upgrade)
 
 static enum exit_code find_hosts(struct upgrade *upgrade, const char *name, const xmlDoc *cib)
 {
-	const xmlNode *drained = drain_next_constraint(cib, NULL);
+	const xmlNode *root = xmlDocGetRootElement(cib);
+	const struct activity *drain =
+		activities_find(activities_list(root, NULL, time(NULL)), ACTIVITY_DRAIN, NULL);
+	const char *named = name ? host_lookup_in_cib(root, name) : NULL;
 	char hint[NAME_LIST_MAX] = "";
 	bool found = false;
 
-	if (plan_check_hosts(cib_count_nodes(xmlDocGetRootElement(cib))) != EXIT_OK)
+	if (plan_check_hosts(cib_count_nodes(root)) != EXIT_OK)
 		return EXIT_REFUSED;
-	cib_each_node (node, xmlDocGetRootElement(cib)) {
+	cib_each_node (node, root) {
 		struct host *host = &upgrade->host[upgrade->count];
 
 		upgrade->count++;
 		snprintf(host->name, sizeof(host->name), "%s", xml_get(node, "uname"));
 		host->state = read_state(node);
-		host->drained = drained && xml_is(drained, "node", host->name);
-		host->selected = !name || host_name_equal(host->name, name) ||
+		host->drained = drain && strcmp(drain->node, host->name) == 0;
+		host->selected = !name || (named && strcmp(host->name, named) == 0) ||
 				 strcmp(cib_site(node), name) == 0;
 		found = found || host->selected;
 		upgrade->resumes =
 			upgrade->resumes || (host->selected && host->state != STATE_DONE);
 		name_list_add(hint, "there are ", host->name);
 	}
-	if (drained && !upgrade->resumes && !drain_options.end)
-		return cli_error(0, "relevo drain --end moves its services back",
-			"not now: '%s' is drained", xml_get(drained, "node"));
+	if (!upgrade->resumes && !drain_options.end &&
+		conflicts_check(root, &(struct intent){ .kind = INTENT_UPGRADE }, NULL) != EXIT_OK)
+		return EXIT_REFUSED;
 	/* An interrupted upgrade resumes with only the remaining hosts. */
 	for (int i = 0; i < upgrade->count && upgrade->resumes && !drain_options.end; i++)
 		upgrade->host[i].selected =
@@ -424,7 +431,7 @@ static enum exit_code check_quorum(const char *name)
 
 static void describe_host(const struct host *host)
 {
-	char packages[32] = "";
+	const char *packages = "";
 
 	if (host->state == STATE_REBOOTING) {
 		cli_print_line(stdout, "%s: restarts, and gets its services back", host->name);
@@ -436,10 +443,10 @@ static void describe_host(const struct host *host)
 		return;
 	}
 	if (*drain_options.command)
-		snprintf(packages, sizeof(packages), "your command");
+		packages = "your command";
 	else if (host->packages)
-		snprintf(packages, sizeof(packages), "%d package%s", host->packages,
-			host->packages == 1 ? "" : "s");
+		packages = arena_printf(
+			"%d package%s", host->packages, host->packages == 1 ? "" : "s");
 	cli_print_line(stdout, "%s%s: %s%s%s", host->name,
 		host->is_qnetd ? ", which provides the quorum vote" : "", packages,
 		*packages && host->needs_reboot ? ", and " : "",
@@ -834,33 +841,29 @@ enum exit_code drain_check_no_upgrade(const struct deadline *deadline)
 	struct host_call calls[PLAN_HOSTS] = { 0 };
 	char self[CLUSTER_NAME_MAX], why[REASON_MAX];
 	enum exit_code code = EXIT_OK;
-	bool is_unfinished = false;
 	xmlDoc *cib = NULL;
 	int count = 0, r = cluster_read(CLUSTER_CIB, deadline, &cib, why);
 
 	if (r < 0)
 		return cli_error(0, cluster_hint(r), "%s", why);
+	if (!activities_find(
+		    activities_list(xmlDocGetRootElement(arena_own_xml(cib)), NULL, time(NULL)),
+		    ACTIVITY_UPGRADE, NULL))
+		return EXIT_OK;
 	/* An installation outlives the command that began it. */
 	shell_add(&query, "relevo_check_upgrade_lock " LOCK ".line");
-	cib_each_node (node, xmlDocGetRootElement(cib)) {
-		is_unfinished |= read_state(node) != STATE_DONE;
+	cib_each_node (node, xmlDocGetRootElement(cib))
 		if (count < PLAN_HOSTS)
-			calls[count++] = (struct host_call){
-				.host = xml_get(node, "uname"),
-				.commands = query,
-			};
-	}
-	if (is_unfinished) {
-		cluster_own_name(self, deadline);
-		host_call_all(self, calls, count, deadline);
-	}
-	for (int i = 0; i < count && is_unfinished; i++) {
+			calls[count++] = (struct host_call){ .host = xml_get(node, "uname"),
+				.commands = query };
+	cluster_own_name(self, deadline);
+	host_call_all(self, calls, count, deadline);
+	for (int i = 0; i < count; i++) {
 		if (code == EXIT_OK && strncmp(calls[i].text, "busy", 4) == 0)
 			code = cli_error(0, "wait for it, or interrupt it there",
 				"not now: a rolling upgrade is running on %s", calls[i].host);
 		free(calls[i].text);
 	}
-	xmlFreeDoc(cib);
 	return code;
 }
 

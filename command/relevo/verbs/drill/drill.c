@@ -12,7 +12,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
-#include <time.h>
 
 #include "balancing/served.h"
 #include "base/deadline.h"
@@ -26,8 +25,8 @@
 #include "cluster/allow_list.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_tools.h"
-#include "cluster/drain_state.h"
-#include "cluster/node_status.h"
+#include "cluster/host_lookup.h"
+#include "cluster/relocation_marker.h"
 #include "cluster/scheduler.h"
 #include "health/preflight.h"
 #include "health/preflight_live.h"
@@ -38,7 +37,6 @@
 #include "relocate/relocate_resume.h"
 #include "relocate/relocate_site.h"
 #include "relocate/relocation.h"
-#include "relocate/relocation_marker.h"
 #include "relocate/relocation_migrations.h"
 #include "relocate/relocation_record.h"
 #include "relocate/service_moves.h"
@@ -118,17 +116,11 @@ static const struct param rows[] = {
 
 static enum exit_code choose_node_to_fence(struct relocation *relocation)
 {
-	const xmlNode *status = scheduler_status(relocation->record->services.document);
-	const char *name = relocation->record->name;
-	struct node_status target = status_find_node(status, name);
-	char hint[NAME_LIST_MAX] = "";
+	const char *name = host_require_in_cib(
+		xmlDocGetRootElement(relocation->cib), relocation->record->name);
 
-	/* A command that cuts the power takes only the exact name. */
-	if (!target.element || strcmp(target.name, name) != 0) {
-		status_each_node (node, status)
-			name_list_add(hint, "there are ", node.name);
-		return cli_error(0, hint, "'%s' is not a node", name);
-	}
+	if (!name)
+		return EXIT_REFUSED;
 	if (host_name_equal(name, relocation->record->from))
 		return cli_error(0, "run it on another node", "this is '%s'", name);
 	if (!options.really)
@@ -257,7 +249,6 @@ static enum exit_code check_health(
 	const char *const target[] = { relocation->record->name, NULL };
 	bool loses_node = relocation->fence_target || relocation->fault;
 	const char *const *nodes = loses_node ? target : relocation->constraints.nodes;
-	const xmlNode *drained = drain_next_constraint(relocation->cib, NULL);
 	struct preflight_problems problems = preflight_find_problems(query);
 	struct preflight preflight = { 0 };
 
@@ -266,11 +257,8 @@ static enum exit_code check_health(
 		!scheduler_is_idle(relocation->record->services.document))
 		return cli_error(
 			0, "crm_resource --wait waits for that", "not now: the cluster is busy");
-	if (timed_constraints_expiry(relocation->cib) > time(NULL))
-		return cli_error(0, NULL, RELOCATE_BUSY);
-	if (drained)
-		return cli_error(0, "relevo drain --end moves its services back",
-			"not now: '%s' is drained", xml_get(drained, "node"));
+	if (relocate_check_conflicts(relocation, relocation->cib, relocation->output) != EXIT_OK)
+		return EXIT_REFUSED;
 	if (loses_node)
 		preflight_query_quorum(relocation->cib, nodes, &preflight);
 	/* The drills of the watchdog need no fence device. */
@@ -428,7 +416,7 @@ static enum exit_code perform_drill(
 
 /* A repeated drill only fails back, so that no node is fenced twice. `kind` is NULL for --end. */
 static enum exit_code resume_or_perform(
-	const struct drill_kind *kind, const struct relocation_marker *marker)
+	const struct drill_kind *kind, struct relocation_marker *marker)
 {
 	struct resumption resumption = {
 		.command = marker,

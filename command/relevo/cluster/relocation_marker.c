@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* relocation_marker: stores each field as an <expression> of a rule that is never evaluated. */
-#include "relocate/relocation_marker.h"
+#include "cluster/relocation_marker.h"
 
-#include <stdio.h>
 #include <string.h>
 #include <sys/utsname.h>
 #include <time.h>
@@ -12,13 +11,12 @@
 #include "base/process.h"
 #include "base/value.h"
 #include "base/xml.h"
-#include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/xml_edit.h"
 #include "cluster/cluster_tools.h"
+#include "cluster/drain_state.h"
 
 #define FORMAT "1"
-#define ID_MAX 64
 
 static const char *const kind_names[] = {
 	[RELOCATION_MOVE] = "move",
@@ -57,24 +55,18 @@ struct relocation_marker relocation_marker_make(enum relocation_kind kind, const
 
 static void add_field(xmlNode *rule, const char *name, const char *value)
 {
-	char id[ID_MAX];
-
-	snprintf(id, sizeof(id), "%s-%s", xml_get(rule, "id"), name);
-	xml_add(rule, "expression", "id", id, "attribute", name, "operation", "eq", "value", value,
-		NULL);
+	xml_add(rule, "expression", "id", arena_printf("%s-%s", xml_get(rule, "id"), name),
+		"attribute", name, "operation", "eq", "value", value, NULL);
 }
 
 xmlNode *relocation_marker_add(
 	const struct relocation_marker *marker, const char *prefix, xmlNode *constraints)
 {
-	char id[ID_MAX], begun[24];
-	xmlNode *location, *rule;
+	xmlNode *location = xml_add(constraints, "rsc_location", "id",
+		arena_printf("%smarker", prefix), "rsc-pattern", "^$", NULL);
+	xmlNode *rule = xml_add(location, "rule", "id", arena_printf("%smarker-rule", prefix),
+		"boolean-op", "and", "score", "0", NULL);
 
-	snprintf(id, sizeof(id), "%smarker", prefix);
-	location = xml_add(constraints, "rsc_location", "id", id, "rsc-pattern", "^$", NULL);
-	snprintf(id, sizeof(id), "%smarker-rule", prefix);
-	rule = xml_add(location, "rule", "id", id, "boolean-op", "and", "score", "0", NULL);
-	snprintf(begun, sizeof(begun), "%lld", marker->begun);
 	add_field(rule, "format", FORMAT);
 	add_field(rule, "kind", kind_names[marker->kind]);
 	add_field(rule, "name", marker->name);
@@ -83,7 +75,7 @@ xmlNode *relocation_marker_add(
 	add_field(rule, "host", marker->host);
 	add_field(rule, "process", marker->process);
 	add_field(rule, "migrations", marker->migrations);
-	add_field(rule, "begun", begun);
+	add_field(rule, "begun", arena_printf("%lld", marker->begun));
 	return rule;
 }
 
@@ -95,22 +87,10 @@ static const char *read_field(const xmlNode *location, const char *name)
 	return "";
 }
 
-static const xmlNode *find_location(const xmlDoc *cib, const char *prefix)
-{
-	const xmlNode *configuration = cib_configuration(xmlDocGetRootElement(cib));
-	char id[ID_MAX];
-
-	snprintf(id, sizeof(id), "%smarker", prefix);
-	xml_each (location, xml_child(configuration, "constraints"), "rsc_location")
-		if (xml_is(location, "id", id))
-			return location;
-	return NULL;
-}
-
 const xmlNode *relocation_marker_read(
 	const xmlDoc *cib, const char *prefix, struct relocation_marker *ret)
 {
-	const xmlNode *location = find_location(cib, prefix);
+	const xmlNode *location = next_location(cib, arena_printf("%smarker", prefix), NULL);
 	size_t kind = 0;
 	long begun;
 
