@@ -37,8 +37,6 @@ int main(void)
 		service_moves_predict(&services, view);
 		same(services.each[1].change, rows[i].change, "... and what becomes of it");
 		same_text(services.each[1].to, rows[i].to, "... where");
-		free(services.each);
-		xmlFreeDoc(view);
 	}
 	return done();
 }

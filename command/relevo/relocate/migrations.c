@@ -3,7 +3,6 @@
 #include "relocate/migrations.h"
 
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/cleanup.h"
@@ -83,18 +82,12 @@ struct migrations migrations_predicted(const struct service_moves *predicted, co
 
 const char *migrations_format(const struct migrations *migrations)
 {
-	auto_free char *text = NULL;
-	size_t size;
-	FILE *to = open_memstream(&text, &size);
+	struct words pairs = { 0 };
 
-	if (!to)
-		abort();
 	for (int i = 0; i < migrations->count; i++)
-		fprintf(to, "%s%s %s", i ? " " : "", migrations->each[i].id,
-			migrations->each[i].from);
-	if (fclose(to) != 0)
-		abort();
-	return arena_printf("%s", text);
+		words_add(&pairs,
+			arena_printf("%s %s", migrations->each[i].id, migrations->each[i].from));
+	return words_join(&pairs, " ");
 }
 
 struct migrations migrations_parse(const char *text, const xmlDoc *cib)

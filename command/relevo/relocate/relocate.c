@@ -298,14 +298,7 @@ static void add_displaced(struct service_moves *services)
 			services->each[i].change = MOVE_RESTART;
 }
 
-/* The constraints must outlast each live migration, however short the limit is. */
-static void extend_for_migrations(struct relocation *relocation)
-{
-	relocation->constraints.failback_until +=
-		relocate_sum_migration_timeouts(relocation, false);
-}
-
-/* The same for the VMs of a drill, both ways, because the cluster may have to fail back alone. */
+/* A drill's constraints outlast its migrations both ways, as the cluster may fail back alone. */
 static void extend_round_trip(struct relocation *relocation)
 {
 	long seconds = relocate_sum_migration_timeouts(relocation, true);
@@ -342,11 +335,9 @@ static xmlDoc *predict_failback(
 	relocate_set_failback_times(relocation);
 	if (cluster_read(CLUSTER_CIB, &deadline, &cib, why) < 0)
 		return NULL;
-	edit_for_failback(relocation, cib);
-	if (scheduler_ask(cib, NULL, &deadline, &reply, why) < 0) {
-		xmlFreeDoc(cib);
+	edit_for_failback(relocation, arena_own_xml(cib));
+	if (scheduler_ask(cib, NULL, &deadline, &reply, why) < 0)
 		return NULL;
-	}
 	service_moves_begin(reply, ret);
 	service_moves_predict(ret, reply);
 	return cib;
@@ -370,11 +361,11 @@ static bool prepare_failback(struct relocation *relocation)
 			"the migrations of the failback are neither limited nor checked: %s", why);
 	else if (may)
 		relocate_plan_migrations(relocation, &predicted, cib, relocation->output);
-	service_moves_free(&predicted);
-	xmlFreeDoc(cib);
 	if (!may)
 		return false;
-	extend_for_migrations(relocation);
+	/* The constraints must outlast each live migration, however short the limit is. */
+	relocation->constraints.failback_until +=
+		relocate_sum_migration_timeouts(relocation, false);
 	relocate_prepare_migrations(relocation);
 	return true;
 }
@@ -600,7 +591,8 @@ enum exit_code relocate_move(struct relocation *relocation)
 
 	relocate_begin(relocation);
 	relocate_set_failback_times(relocation);
-	extend_for_migrations(relocation);
+	relocation->constraints.failback_until +=
+		relocate_sum_migration_timeouts(relocation, false);
 	if (relocate_start(relocation) != EXIT_OK)
 		return EXIT_REFUSED;
 	r = write_constraints(relocation, 1, 0);

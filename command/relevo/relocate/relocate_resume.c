@@ -420,7 +420,6 @@ static enum exit_code resume_earlier(struct resumption *resumption, const struct
 	inherit_migrations(takeover);
 	code = resume(takeover);
 	resumption->failed |= *takeover->record.problem != '\0';
-	service_moves_free(&takeover->record.services);
 	if (!relocate_release_signals() && code == EXIT_OK) {
 		cli_error(0, "run the same command again", "interrupted");
 		return EXIT_PROBLEM;
@@ -431,12 +430,17 @@ static enum exit_code resume_earlier(struct resumption *resumption, const struct
 /* A site comes before a node that is spelled differently. An unknown name is refused later. */
 static const char *spell_node(const xmlNode *cib, const char *name, bool may_be_site)
 {
-	const char *found = host_lookup_in_cib(cib, name);
+	struct words nodes = { 0 };
+	int found;
 
-	cib_each_node (node, cib)
+	xml_each (
+		node, xml_child(cib_configuration(cib), "nodes"), "node") { /* also remote nodes */
 		if (may_be_site && strcmp(cib_site(node), name) == 0)
 			return name;
-	return found ? found : name;
+		words_add(&nodes, xml_get(node, "uname"));
+	}
+	found = host_lookup(&nodes, name);
+	return found < 0 ? name : nodes.word[found];
 }
 
 static void spell_names(const xmlNode *cib, struct relocation_marker *command)

@@ -47,24 +47,16 @@ static pid_t start_fencing(const char *node, const struct deadline *deadline)
 	_exit(pacemaker_run(&call, deadline, NULL) != PACEMAKER_DONE);
 }
 
-/*
- * Returns 1 if the fencing has succeeded, 0 while it runs, and -EIO if it has failed. Only the
- * first call after its end returns the result.
- */
-static int poll_fencing(pid_t pid)
-{
-	int status;
-	pid_t ended = waitpid(pid, &status, WNOHANG);
-
-	if (ended == 0)
-		return 0;
-	return ended == pid && WIFEXITED(status) && WEXITSTATUS(status) == 0 ? 1 : -EIO;
-}
-
+/* Returns -EIO if the fencing has failed. Only the first call after its end returns the result. */
 static int is_fencing_done(struct relocation *relocation, const xmlDoc *reply)
 {
+	int status;
+	pid_t ended = waitpid(relocation->fencing_pid, &status, WNOHANG);
+
 	(void)reply;
-	return poll_fencing(relocation->fencing_pid);
+	if (ended == 0)
+		return 0;
+	return ended > 0 && WIFEXITED(status) && WEXITSTATUS(status) == 0 ? 1 : -EIO;
 }
 
 static int is_fenced(struct relocation *relocation, const xmlDoc *reply)

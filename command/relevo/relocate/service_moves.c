@@ -4,7 +4,6 @@
 
 #include <libxml/tree.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/cleanup.h"
@@ -97,22 +96,11 @@ void service_moves_begin(xmlDoc *reply, struct service_moves *ret)
 {
 	int capacity;
 
-	*ret = (struct service_moves){ .document = reply };
+	*ret = (struct service_moves){ .document = arena_own_xml(reply) };
 	capacity = add_services(ret, xml_child(scheduler_status(reply), "resources"), NULL);
-	ret->each = calloc((size_t)capacity + 1, sizeof(*ret->each));
-	if (!ret->each)
-		abort();
+	ret->each = arena_alloc(((size_t)capacity + 1) * sizeof(*ret->each));
 	add_services(ret, xml_child(scheduler_status(reply), "resources"), NULL);
 	find_kept_stopped(ret, reply);
-}
-
-void service_moves_free(struct service_moves *services)
-{
-	for (int i = 0; i < services->count; i++)
-		free(services->each[i].stays);
-	free(services->each);
-	xmlFreeDoc(services->document);
-	*services = (struct service_moves){ 0 };
 }
 
 /* An action may name a clone instance, such as "r1:0". */
@@ -167,10 +155,12 @@ void service_moves_predict(struct service_moves *services, const xmlDoc *reply)
 
 static void add_stay(struct service_move *service, const char *place, long long since)
 {
-	service->stays = reallocarray(
-		service->stays, (size_t)service->stay_count + 1, sizeof(*service->stays));
-	if (!service->stays)
-		abort();
+	struct service_stay *stays =
+		arena_alloc(((size_t)service->stay_count + 1) * sizeof(*stays));
+
+	for (int i = 0; i < service->stay_count; i++)
+		stays[i] = service->stays[i];
+	service->stays = stays;
 	service->stays[service->stay_count++] =
 		(struct service_stay){ since, arena_printf("%s", place) };
 }

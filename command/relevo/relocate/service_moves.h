@@ -45,10 +45,9 @@ struct service_moves {
 
 /*
  * Lists all services except fence devices and the connections of guest nodes, with their present
- * nodes. Takes ownership of the reply.
+ * nodes. The arena owns the list, and from now on the reply.
  */
 void service_moves_begin(xmlDoc *reply, struct service_moves *ret);
-void service_moves_free(struct service_moves *services);
 
 /* Records what would happen to each service, from the scheduler's reply for a modified CIB. */
 void service_moves_predict(struct service_moves *services, const xmlDoc *reply);

@@ -106,10 +106,10 @@ static int replace_roles(xmlNode *resource, const char *role)
 	for (xmlNode *child = xml_child(resource, NULL); child; child = xml_next(child, NULL)) {
 		if (xml_named(child, "primitive") || xml_named(child, "group"))
 			replace_roles(child, role);
-		for (xmlNode *pair = xml_named(child, "meta_attributes")
-					     ? xml_child(child, "nvpair")
-					     : NULL;
-			pair; pair = xml_next(pair, "nvpair"))
+		if (!xml_named(child, "meta_attributes"))
+			continue;
+		for (xmlNode *pair = xml_child(child, "nvpair"); pair;
+			pair = xml_next(pair, "nvpair"))
 			if (xml_is(pair, "name", "target-role")) {
 				xml_set(pair, "value", role);
 				count += !xml_child(child, "rule");

@@ -396,15 +396,6 @@ int plan_lock(const struct plan *plan)
 				       .hosts = plan->hosts });
 }
 
-/* They are held until the process ends. */
-static bool take_other_locks(const struct plan *plan)
-{
-	for (const struct plan_lock *lock = plan->locks; lock; lock = lock->next)
-		if (take_lock(plan, lock) < 0)
-			return false;
-	return true;
-}
-
 static enum exit_code run_check(const struct plan *plan, const struct plan_check *check)
 {
 	struct deadline deadline = deadline_in(CHECK_MS);
@@ -480,8 +471,13 @@ enum exit_code plan_run(struct plan *plan)
 	struct plan_step *failed;
 	int ends[2];
 
-	if ((lock < 0 && needs_lock) || !take_other_locks(plan) ||
-		run_checks(plan, true) != EXIT_OK)
+	if (lock < 0 && needs_lock)
+		return EXIT_REFUSED;
+	/* These are held until the process ends. */
+	for (const struct plan_lock *other = plan->locks; other; other = other->next)
+		if (take_lock(plan, other) < 0)
+			return EXIT_REFUSED;
+	if (run_checks(plan, true) != EXIT_OK)
 		return EXIT_REFUSED;
 	if (pipe2(ends, O_CLOEXEC) < 0)
 		return cli_error(errno, NULL, "nothing was done");

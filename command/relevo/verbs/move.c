@@ -304,9 +304,7 @@ static bool is_cluster_busy(const struct move *move)
 	return !move->name || move->count || is_named_service_moving(move);
 }
 
-/*
- * Records the present and predicted place of each service. The caller calls service_moves_free().
- */
+/* Records the present and predicted place of each service. */
 static int predict_moves(xmlDoc *cib, struct service_moves *ret, char why[REASON_MAX])
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
@@ -315,7 +313,6 @@ static int predict_moves(xmlDoc *cib, struct service_moves *ret, char why[REASON
 
 	if (r < 0)
 		return r;
-	service_moves_free(ret);
 	service_moves_begin(reply, ret);
 	service_moves_predict(ret, reply);
 	return 0;
@@ -478,7 +475,7 @@ static void describe_moves(const struct move *move, const struct service_moves *
 static enum exit_code make_plan(struct move *move)
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
-	xmlDoc *cib = xmlCopyDoc(move->query.cluster.cib->doc, 1), *final_cib = NULL;
+	xmlDoc *cib = arena_own_xml(xmlCopyDoc(move->query.cluster.cib->doc, 1)), *final_cib = NULL;
 	struct service_moves after = { 0 };
 	char why[REASON_MAX] = "no memory";
 	size_t size;
@@ -490,7 +487,7 @@ static enum exit_code make_plan(struct move *move)
 	timed_constraints_strip(cib);
 	timed_constraints_add(&move->run.constraints, &move->record.services, cib);
 	if (to && scheduler_final_cib(cib, &deadline, &final_cib, why) == 0)
-		timed_constraints_strip(final_cib);
+		timed_constraints_strip(arena_own_xml(final_cib));
 	if (!final_cib || predict_moves(cib, &move->predicted, why) < 0 ||
 		predict_moves(final_cib, &after, why) < 0)
 		code = cli_error(0, NULL, "cannot predict what would happen: %s", why);
@@ -510,9 +507,6 @@ static enum exit_code make_plan(struct move *move)
 	}
 	if (to)
 		fclose(to);
-	service_moves_free(&after);
-	xmlFreeDoc(final_cib);
-	xmlFreeDoc(cib);
 	return code;
 }
 
@@ -605,8 +599,6 @@ static enum exit_code run_move(char *const operands[], const struct deadline *de
 	code = relocate_resume(&resumption);
 	if (code == EXIT_OK)
 		code = execute_move(&move);
-	service_moves_free(&move.record.services);
-	service_moves_free(&move.predicted);
 	cluster_query_free(&move.query);
 	free(move.description);
 	return resumption_exit_code(&resumption, code);

@@ -249,17 +249,14 @@ static enum exit_code simulate_drain(const struct relocation *relocation,
 {
 	struct service_moves *services = &relocation->record->services;
 	struct deadline deadline = deadline_in(relocation->timeout_ms);
-	xmlDoc *cib = xmlCopyDoc((xmlDoc *)relocation->cib, 1), *reply = NULL;
-	const xmlNode *configuration = xml_child(xmlDocGetRootElement(cib), "configuration");
-	xmlNode *constraints = xml_child(configuration, "constraints");
+	xmlNode *cib = draft_begin(xmlDocGetRootElement(relocation->cib)).cib;
+	xmlNode *constraints = draft_section(cib, "constraints");
 	char why[REASON_MAX];
-	int r;
+	xmlDoc *reply = NULL;
 
 	remove_by_id_prefix(constraints, DRAIN_PREFIX); /* replace those of an earlier run */
 	add(relocation, constraints);
-	r = scheduler_ask(cib, NULL, &deadline, &reply, why);
-	xmlFreeDoc(cib);
-	if (r < 0)
+	if (scheduler_ask(cib->doc, NULL, &deadline, &reply, why) < 0)
 		return cli_error(0, NULL, "cannot predict what would happen: %s", why);
 	for (int i = 0; i < services->count; i++)
 		services->each[i].change = MOVE_NONE;
@@ -297,24 +294,21 @@ static enum exit_code predict_moves_with_room(
 	struct relocation_record *record = arena_alloc(sizeof(*record));
 	struct service_moves *services = &record->services;
 	size_t size = (size_t)relocation->record->services.count * sizeof(*services->each);
-	xmlDoc *cib = xmlCopyDoc((xmlDoc *)relocation->cib, 1);
+	xmlDoc *cib = arena_own_xml(xmlCopyDoc((xmlDoc *)relocation->cib, 1));
 	const xmlNode *options =
 		xml_child(cib_configuration(xmlDocGetRootElement(cib)), "crm_config");
 	struct relocation trial = *relocation;
-	enum exit_code code;
 
 	xml_each (set, options, "cluster_property_set")
 		xml_each (pair, set, "nvpair")
 			if (xml_is(pair, "name", "placement-strategy"))
-				xmlSetProp((xmlNode *)pair, BAD_CAST "value", BAD_CAST "default");
+				xml_set((xmlNode *)pair, "value", "default");
 	*record = *relocation->record;
 	services->each = memcpy(arena_alloc(size), services->each, size);
 	trial.record = record;
 	trial.cib = cib;
-	code = predict_moves(&trial);
-	xmlFreeDoc(cib);
 	*ret = services->each;
-	return code;
+	return predict_moves(&trial);
 }
 
 static bool stays(const struct relocation *relocation, const struct service_move *service)
@@ -692,7 +686,6 @@ static enum exit_code query_and_run(
 		relocation.cib = query.cluster.cib->doc;
 		service_moves_begin(reply, &record.services);
 		code = run_action(&relocation, &query, action, is_resumed);
-		service_moves_free(&record.services);
 	}
 	cluster_query_free(&query);
 	return code;

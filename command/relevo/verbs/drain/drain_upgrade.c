@@ -46,8 +46,6 @@
 #include "remote/ssh.h"
 #include "verbs/drain/drain_host.h"
 
-#define STATE_ATTRIBUTE DRAIN_UPGRADE_ATTRIBUTE
-
 /*
  * A pending reboot is marked by a file that the reboot removes. relevo 0.19.0, which may run on
  * another host during the upgrade, knows only the transient attribute. That is no proof of a
@@ -113,7 +111,7 @@ static const char *format_state(enum upgrade_state state)
 
 static enum upgrade_state read_state(const xmlNode *node)
 {
-	const char *text = cib_option(node, "instance_attributes", STATE_ATTRIBUTE);
+	const char *text = cib_option(node, "instance_attributes", DRAIN_UPGRADE_ATTRIBUTE);
 
 	if (!text)
 		return STATE_DONE;
@@ -228,15 +226,16 @@ static enum exit_code set_state(
 	struct upgrade *upgrade, struct host *host, enum upgrade_state state)
 {
 	struct commands command = shell_command(
-		"crm_attribute --quiet --node %s --name " STATE_ATTRIBUTE " --update %s",
+		"crm_attribute --quiet --node %s --name " DRAIN_UPGRADE_ATTRIBUTE " --update %s",
 		host->name, format_state(state));
 
 	host->state = state;
 	if (host->is_qnetd || upgrade->printed)
 		return EXIT_OK;
 	if (state == STATE_DONE)
-		command = shell_command("crm_attribute --quiet --node %s --name " STATE_ATTRIBUTE
-					" --delete",
+		command = shell_command(
+			"crm_attribute --quiet --node %s --name " DRAIN_UPGRADE_ATTRIBUTE
+			" --delete",
 			host->name);
 	return run_step(upgrade, upgrade->self, command, cli_options.timeout,
 		"the cluster does not accept the change");
@@ -303,55 +302,49 @@ static void parse_reply(struct host *host, const char *text)
 		host->state = STATE_PENDING; /* newer upgrades have appeared since */
 }
 
+static void skip_qnetd(struct host *host, const char *why)
+{
+	cli_print_line(
+		stdout, "%s, which provides the quorum vote, is not upgraded: %s", host->name, why);
+	host->selected = false;
+}
+
 /* Queries each host that is not rebooting. An unselected host only checks for another upgrade. */
 static enum exit_code query_hosts(struct upgrade *upgrade)
 {
 	struct commands lock_query = shell_command("relevo_check_upgrade_lock " LOCK),
 			full_query = lock_query;
+	struct deadline deadline = deadline_in(QUERY_MS);
+	struct host_call calls[CLUSTER_HOSTS_MAX + 1];
+	struct host *asked[CLUSTER_HOSTS_MAX + 1];
+	int count = 0;
 
 	if (*drain_options.command)
 		shell_add(&full_query, "echo own 1");
 	else
 		shell_add(&full_query, "relevo_count_upgrades");
 	shell_add(&full_query, "relevo_print_if_reboot_due");
-	for (int from = 0; from < upgrade->count; from += PLAN_HOSTS) {
-		struct deadline deadline = deadline_in(QUERY_MS);
-		struct host_call calls[PLAN_HOSTS] = { 0 };
-		int call_count = 0;
-
-		for (int i = from; i < upgrade->count && i < from + PLAN_HOSTS; i++) {
-			const struct host *host = &upgrade->host[i];
-
-			if (host->state != STATE_REBOOTING)
-				calls[call_count++] = (struct host_call){
-					.host = host->name,
-					.commands = host->selected ? full_query : lock_query,
-				};
+	for (int i = 0; i < upgrade->count; i++)
+		if (upgrade->host[i].state != STATE_REBOOTING) {
+			asked[count] = &upgrade->host[i];
+			calls[count++] = (struct host_call){ .host = upgrade->host[i].name,
+				.commands = upgrade->host[i].selected ? full_query : lock_query };
 		}
-		host_call_all(upgrade->self, calls, call_count, &deadline);
-		for (int i = from, next = 0; next < call_count; i++) {
-			struct host *host = &upgrade->host[i];
-			const struct host_call *call = &calls[next];
+	host_call_all(upgrade->self, calls, count, &deadline);
+	for (int i = 0; i < count; i++) {
+		const char *reply = arena_own(calls[i].text);
+		struct host *host = asked[i];
 
-			if (strcmp(call->host, host->name) != 0)
-				continue;
-			next++;
-			if (strncmp(call->text, "busy", 4) == 0)
-				return cli_error(0, "wait for it",
-					"nothing was done: another rolling upgrade is running on %s",
-					host->name);
-			if (call->status != 0 && host->is_qnetd) {
-				cli_print_line(stdout,
-					"%s, which provides the quorum vote, is not upgraded: %s",
-					host->name, call->why);
-				host->selected = false;
-			}
-			if (call->status != 0 && host->selected)
-				return cli_error(0, NULL, "nothing was done: cannot query '%s': %s",
-					host->name, call->why);
-			parse_reply(host, call->text);
-			free(call->text);
-		}
+		if (strncmp(reply, "busy", 4) == 0)
+			return cli_error(0, "wait for it",
+				"nothing was done: another rolling upgrade is running on %s",
+				host->name);
+		if (calls[i].status != 0 && host->is_qnetd)
+			skip_qnetd(host, calls[i].why);
+		if (calls[i].status != 0 && host->selected)
+			return cli_error(0, NULL, "nothing was done: cannot query '%s': %s",
+				host->name, calls[i].why);
+		parse_reply(host, reply);
 	}
 	return EXIT_OK;
 }
@@ -373,9 +366,7 @@ static bool skip_shared_qnetd(struct upgrade *upgrade, struct host *host)
 		snprintf(why, sizeof(why),
 			"the cluster '%.*s' has its vote from there, too (upgrade it while all hosts of both are up)",
 			(int)strcspn(others, "\n"), others);
-	cli_print_line(
-		stdout, "%s, which provides the quorum vote, is not upgraded: %s", host->name, why);
-	host->selected = false;
+	skip_qnetd(host, why);
 	return true;
 }
 
@@ -625,6 +616,13 @@ static enum exit_code reboot_node(struct upgrade *upgrade, struct host *host, bo
 	return hand_over(upgrade, host);
 }
 
+static enum exit_code report_lost_vote(const struct host *host)
+{
+	cli_error(
+		0, "run the same command again to resume", "'%s' does not vote again", host->name);
+	return EXIT_PROBLEM;
+}
+
 /* Reboots the host of qnetd. No site may be drained until qnetd votes again. */
 static enum exit_code reboot_qnetd_host(const struct upgrade *upgrade, const struct host *host)
 {
@@ -640,9 +638,7 @@ static enum exit_code reboot_qnetd_host(const struct upgrade *upgrade, const str
 		if (has_rebooted(upgrade, host))
 			return EXIT_OK;
 	} while (deadline_now() < end);
-	cli_error(
-		0, "run the same command again to resume", "'%s' does not vote again", host->name);
-	return EXIT_PROBLEM;
+	return report_lost_vote(host);
 }
 
 /* The steps for one host. With --print, each adds its commands to the printed plan. */
@@ -684,9 +680,7 @@ static enum exit_code await_qnetd(const struct host *host)
 			return EXIT_OK;
 		poll(NULL, 0, PAUSE_MS);
 	} while (deadline_now() < end);
-	cli_error(
-		0, "run the same command again to resume", "'%s' does not vote again", host->name);
-	return EXIT_PROBLEM;
+	return report_lost_vote(host);
 }
 
 /* Debian's package corosync-qdevice stops its daemon at an upgrade, and does not start it again. */

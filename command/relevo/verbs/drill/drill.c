@@ -26,6 +26,7 @@
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/host_lookup.h"
+#include "cluster/node_status.h"
 #include "cluster/relocation_marker.h"
 #include "cluster/scheduler.h"
 #include "health/preflight.h"
@@ -116,11 +117,17 @@ static const struct param rows[] = {
 
 static enum exit_code choose_node_to_fence(struct relocation *relocation)
 {
-	const char *name = host_require_in_cib(
-		xmlDocGetRootElement(relocation->cib), relocation->record->name);
+	const xmlNode *status = scheduler_status(relocation->record->services.document);
+	struct words nodes = { 0 };
+	const char *name;
+	int found;
 
-	if (!name)
+	status_each_node (node, status)
+		words_add(&nodes, node.name);
+	found = host_require(&nodes, relocation->record->name);
+	if (found < 0)
 		return EXIT_REFUSED;
+	name = relocation->record->name = nodes.word[found];
 	if (host_name_equal(name, relocation->record->from))
 		return cli_error(0, "run it on another node", "this is '%s'", name);
 	if (!options.really)
