@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/cleanup.h"
+#include "base/xml_index.h"
 
 struct arena_block {
 	struct arena_block *next;
@@ -52,6 +53,31 @@ const char *arena_printf(const char *format, ...)
 	return text;
 }
 
+/* The capacity doubles whenever the length reaches a power of two. */
+void *arena_grow(void *array, int count, size_t size)
+{
+	size_t used = (size_t)count;
+
+	if (!used)
+		return arena_alloc(size);
+	return used & (used - 1) ? array : memcpy(arena_alloc(2 * used * size), array, used * size);
+}
+
+FILE *arena_text_open(struct arena_text *ret)
+{
+	ret->to = open_memstream(&ret->text, &ret->size);
+	if (!ret->to)
+		abort();
+	return ret->to;
+}
+
+const char *arena_text_close(struct arena_text *stream)
+{
+	if (fclose(stream->to) != 0)
+		abort();
+	return arena_own(stream->text);
+}
+
 void *arena_own(void *memory)
 {
 	arena_alloc(0);
@@ -76,7 +102,7 @@ void arena_release(const struct arena_block *mark)
 
 		blocks = block->next;
 		free(block->memory);
-		xmlFreeDoc(block->document);
+		xml_free_frozen(block->document);
 		free(block);
 	}
 }

@@ -16,7 +16,27 @@ void *arena_alloc(size_t size); /* zeroed */
 const char *arena_printf(const char *format, ...) __attribute__((format(printf, 1, 2)));
 const char *arena_vprintf(const char *format, va_list args) __attribute__((format(printf, 1, 0)));
 
-/* Make the arena the owner of memory from malloc(), or of a document. Both accept NULL. */
+/* Returns an array of `count` elements with room for one more. It begins as NULL. */
+void *arena_grow(void *array, int count, size_t size);
+
+/* Appends a value to such an array, and raises `count`. Both are evaluated several times. */
+#define arena_append(array, count, ...)                                                            \
+	((array) = arena_grow(array, count, sizeof(*(array))), (array)[count] = (__VA_ARGS__),     \
+		(void)(count)++)
+
+/* A stream that collects a text. */
+struct arena_text {
+	FILE *to;
+	char *text;
+	size_t size;
+};
+
+/* Closing returns the text, which is then in the arena. */
+FILE *arena_text_open(struct arena_text *ret);
+const char *arena_text_close(struct arena_text *stream);
+
+/* Make the arena the owner of memory from malloc(), or of a document, also a frozen one. Both
+ * accept NULL. */
 void *arena_own(void *memory);
 xmlDoc *arena_own_xml(xmlDoc *document);
 

@@ -6,6 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/arena.h"
+
 #define ESCAPE_MAX 17 /* \xNN for each of four bytes, and a NUL */
 
 /* The length of the UTF-8 sequence that begins with this byte, or 0 if none does. */
@@ -114,4 +116,11 @@ void plain_pad(FILE *to, const char *text, int width)
 {
 	plain_print(to, text);
 	fprintf(to, "%*s", width > plain_width(text) ? width - plain_width(text) : 0, "");
+}
+
+const char *plain_text(const char *text)
+{
+	size_t size = 4 * strlen(text) + 1;
+
+	return plain_format(arena_alloc(size), size, text);
 }

@@ -11,6 +11,9 @@
 /* Escapes `text` into `line`, truncated at a character boundary. Returns `line`. */
 char *plain_format(char *line, size_t size, const char *text);
 
+/* The whole escaped text, in the arena. */
+const char *plain_text(const char *text);
+
 /* Prints the escaped text. */
 void plain_print(FILE *to, const char *text);
 

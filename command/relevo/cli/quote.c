@@ -5,6 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cli/arena.h"
+#include "cli/words.h"
+
 #define UNQUOTED_CHARACTERS                                                                        \
 	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:=,+@%"
 
@@ -26,4 +29,18 @@ char *shell_quote(const char *word)
 	}
 	stpcpy(to, "'");
 	return text;
+}
+
+const char *shell_word(const char *word)
+{
+	return arena_own(shell_quote(word));
+}
+
+const char *shell_line(va_list args)
+{
+	struct words words = { 0 };
+
+	for (const char *word; (word = va_arg(args, const char *));)
+		words_add(&words, shell_word(word));
+	return words_join(&words, " ");
 }

@@ -3,7 +3,15 @@
 #ifndef RELEVO_QUOTE_H
 #define RELEVO_QUOTE_H
 
+#include <stdarg.h>
+
 /* Quotes a word if the shell requires it. The caller frees the result. */
 char *shell_quote(const char *word);
+
+/* The same in the arena. */
+const char *shell_word(const char *word);
+
+/* The quoted arguments up to NULL with spaces between them, in the arena. */
+const char *shell_line(va_list args);
 
 #endif

@@ -1,23 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* words: a list doubles its capacity whenever its length reaches a power of two. */
+/* words: splits, searches and joins lists of strings. */
 #include "cli/words.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "cli/arena.h"
 
 void words_add(struct words *list, const char *word)
 {
-	size_t count = (size_t)list->count;
-
-	if ((count & (count - 1)) == 0) {
-		const char **larger = arena_alloc((count ? 2 * count : 1) * sizeof(*larger));
-
-		for (size_t i = 0; i < count; i++)
-			larger[i] = list->word[i];
-		list->word = larger;
-	}
-	list->word[list->count++] = word;
+	arena_append(list->word, list->count, word);
 }
 
 bool words_contain(const struct words *list, const char *word)
@@ -67,9 +59,19 @@ uint32_t words_hash(const struct words *list)
 
 const char *words_join(const struct words *list, const char *separator)
 {
-	const char *text = "";
+	struct arena_text text;
+	FILE *to = arena_text_open(&text);
 
 	for (int i = 0; i < list->count; i++)
-		text = arena_printf("%s%s%s", text, i ? separator : "", list->word[i]);
-	return text;
+		fprintf(to, "%s%s", i ? separator : "", list->word[i]);
+	return arena_text_close(&text);
+}
+
+const char *words_summarize(const struct words *list, int shown)
+{
+	const struct words first = { list->word, shown };
+
+	if (list->count <= shown)
+		return words_join(list, ", ");
+	return arena_printf("%s and %d more", words_join(&first, ", "), list->count - shown);
 }

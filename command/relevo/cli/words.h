@@ -19,6 +19,9 @@ bool words_contain(const struct words *list, const char *word);
 /* The words with a separator between them, in the arena. */
 const char *words_join(const struct words *list, const char *separator);
 
+/* "a, b"; or "a, b and 3 more" if there are more words than are `shown`. */
+const char *words_summarize(const struct words *list, int shown);
+
 /* A hash that is the same for any order of the words. It is stored in the CIB, and must not change.
  */
 uint32_t words_hash(const struct words *list);
