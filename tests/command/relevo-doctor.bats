@@ -527,6 +527,25 @@ edit() {
 	finds guest-file "guest 'g2' cannot start on 'a': "
 }
 
+@test "a disk is found by its links, also while its DRBD device is down; a mount that hangs is reported" {
+	a_node
+	on_node true
+	ln -sfn /dev/drbd/by-res/r1/0 link
+	sed -i "s,/dev/drbd2,$PWD/link," g2.xml
+	finds guest-twin "guests 'g1' and 'g2' both write to '/dev/drbd1'"
+	rm -f link one.img
+	install -m 644 /dev/null one.img
+	ln one.img link
+	sed -i "s,/dev/drbd1,$PWD/one.img," g1.xml
+	finds guest-twin "guests 'g1' and 'g2' both write to '$PWD/one.img'"
+	[[ $output == *"all users can read the disk '$PWD/link' of guest 'g2'"* ]] || fail "$output"
+	mkdir -p stuck
+	printf '#!/bin/sh\nexec sleep 60\n' >stuck/stat
+	chmod 755 stuck/stat
+	PATH=$PWD/stuck:$PATH run -1 doctor --timeout=4s
+	[[ $output == *"not checked: the disks of VMs: "* && $output != *"no DRBD resource covers"* ]] || fail "$output"
+}
+
 @test "a guest's file that hangs leaves time for the other checks" {
 	a_node
 	on_node true

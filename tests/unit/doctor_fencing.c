@@ -45,7 +45,6 @@ static const char *says(void (*check)(struct doctor *doctor), const char *resour
 	snprintf(what, sizeof(what), "%s%s%s", doctor.count ? doctor.findings[0].what : "",
 		doctor.count && doctor.findings[0].command ? "; " : "",
 		doctor.count && doctor.findings[0].command ? doctor.findings[0].command : "");
-	doctor_forget(&doctor);
 	xmlFreeDoc(cib);
 	return what;
 }

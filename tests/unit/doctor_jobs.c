@@ -4,7 +4,6 @@
 
 #include <unistd.h>
 
-#include "base/cleanup.h"
 #include "tap.h"
 
 #define JOBS  200
@@ -24,7 +23,7 @@ int main(void)
 {
 	struct deadline deadline = deadline_in(3000);
 	const int offset = 1000;
-	auto_free int *results = doctor_run_jobs(add_offset, &offset, JOBS, sizeof(int), &deadline);
+	const int *results = doctor_run_jobs(add_offset, &offset, JOBS, sizeof(int), &deadline);
 	int correct = 0;
 
 	for (int i = 0; i < JOBS; i++)

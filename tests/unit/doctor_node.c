@@ -66,7 +66,6 @@ static const char *says(void (*check)(struct doctor *doctor))
 	snprintf(what, sizeof(what), "%s", doctor.count ? doctor.findings[0].what : "");
 	snprintf(command, sizeof(command), "%s",
 		doctor.count && doctor.findings[0].command ? doctor.findings[0].command : "");
-	doctor_forget(&doctor);
 	xmlFreeDoc(cib);
 	xmlFreeDoc(state);
 	return what;

@@ -36,7 +36,6 @@ static const char *finds(const char *options, const char *levels, const char *co
 	for (size_t i = 0; i < ARRAY_SIZE(checks); i++)
 		checks[i](&doctor);
 	snprintf(what, sizeof(what), "%s", doctor.count ? doctor.findings[0].what : "");
-	doctor_forget(&doctor);
 	return what;
 }
 

@@ -64,7 +64,7 @@ static const struct row {
 	{ "sspswyy", "DRBD resource 'r1' is not up to date: 'a' synchronises it (40 %)",
 		.state = ATTRIBUTE("mirror-r1-resync", "40 %") },
 	{ "sspswpp", "'r2' is not up to date", .state = ATTRIBUTE("mirror-r2-resync", "40 %") },
-	{ "sssswpw", "the only UpToDate replica of r1 is on a",
+	{ "sssswpw", "r1's only UpToDate replica is on 'a'",
 		.state = ATTRIBUTE("mirror-r1-only-copy", "yes") },
 	{ "sssswpp", "r2's only UpToDate replica is on 'a'",
 		.state = ATTRIBUTE("mirror-r2-only-copy", "yes") },

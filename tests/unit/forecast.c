@@ -225,11 +225,11 @@ static void test_sole_copy(void)
 					   "transient_attributes"),
 		"instance_attributes");
 	xmlNode *pair = xmlNewChild(pairs, NULL, BAD_CAST "nvpair", NULL);
-	char cell[CELL];
+	const char *cell;
 
 	cluster_state_free(&picture);
 	cluster_state_read(&picture, root(one), root(now), "");
-	status_mirror(&picture, &picture.service[0], cell);
+	status_mirror(&picture, &picture.service[0], &cell);
 	same_text(cell, "ONE REPLICA",
 		"the only good copy is not called bad while the other is not there yet");
 	xmlSetProp(pair, BAD_CAST "name", BAD_CAST "mirror-data-only-copy");

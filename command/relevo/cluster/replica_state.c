@@ -14,9 +14,18 @@
 #include "cluster/resource_status.h"
 #include "drbd/replica_codes.h"
 
-#define STATE_ATTRIBUTE "mirror-%.200s-state"
-
 #define DEFAULT_UPTODATE 1000
+
+const char *replica_attribute(
+	const xmlNode *cib, const char *node, const char *resource, const char *kind)
+{
+	const char *value;
+	char name[256];
+
+	snprintf(name, sizeof(name), "mirror-%.200s-%s", resource, kind);
+	value = history_attribute(cib, node, name);
+	return value && *value ? value : NULL;
+}
 
 /* The lowest promotion score of a node whose disk is UpToDate. */
 static long promotion_score_uptodate(const xmlNode *primitive)
@@ -160,16 +169,15 @@ static struct replica_state read_codes(const struct cluster_state *cluster, int 
 	const char *host = cluster->node[node].name, *codes;
 	const char *reason =
 		history_degraded(cluster->cib, host, xml_get(drbd->primitive, "id"), NULL);
-	char attribute[256], translated[REPLICA_CODES_MAX];
+	char translated[REPLICA_CODES_MAX];
 	struct replica_state state = { 0 };
 	struct replica_code code;
 
 	if (!reason)
 		return state;
 	copy_description(reason, state.problem, sizeof(state.problem));
-	snprintf(attribute, sizeof(attribute), STATE_ATTRIBUTE, drbd->resource);
-	codes = history_attribute(cluster->cib, host, attribute);
-	if (!codes || !*codes) {
+	codes = replica_attribute(cluster->cib, host, drbd->resource, "state");
+	if (!codes) {
 		translate_old_reason(state.problem, translated);
 		codes = translated;
 	}
@@ -240,11 +248,8 @@ static bool is_published(const xmlNode *cib, const char *node, const char *resou
 	enum replica_condition condition)
 {
 	struct replica_code code;
-	char attribute[256];
-	const char *codes;
+	const char *codes = replica_attribute(cib, node, resource, "state");
 
-	snprintf(attribute, sizeof(attribute), STATE_ATTRIBUTE, resource);
-	codes = history_attribute(cib, node, attribute);
 	for (size_t position = 0; codes && replica_codes_next(codes, &position, &code);)
 		if (code.condition == condition)
 			return true;
@@ -273,31 +278,21 @@ bool service_has_split_brain(
 	return false;
 }
 
-/* The node's attribute mirror-RESOURCE-KIND, or NULL. */
-static const char *read_attribute(
-	const struct cluster_state *cluster, int mirror, int node, const char *kind)
-{
-	const char *value;
-	char name[256];
-
-	snprintf(name, sizeof(name), "mirror-%.200s-%s", cluster->mirror[mirror].resource, kind);
-	value = history_attribute(cluster->cib, cluster->node[node].name, name);
-	return value && *value ? value : NULL;
-}
-
 const char *replica_resync_progress(const struct cluster_state *cluster, int mirror)
 {
 	const char *value = NULL;
 
 	for (int i = 0; i < cluster->nodes && !value; i++)
-		value = read_attribute(cluster, mirror, i, "resync");
+		value = replica_attribute(cluster->cib, cluster->node[i].name,
+			cluster->mirror[mirror].resource, "resync");
 	return value;
 }
 
 static int find_only_copy(const struct cluster_state *cluster, int mirror, int first)
 {
 	for (int i = first; i < cluster->nodes; i++)
-		if (read_attribute(cluster, mirror, i, "only-copy") &&
+		if (replica_attribute(cluster->cib, cluster->node[i].name,
+			    cluster->mirror[mirror].resource, "only-copy") &&
 			!unverified_is_published(cluster->cib, cluster->node[i].name,
 				cluster->mirror[mirror].resource))
 			return i;

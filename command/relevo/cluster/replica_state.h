@@ -8,6 +8,9 @@
 
 #include "cluster/cluster_state.h"
 
+/* The warning about a last good replica. It takes the DRBD resource and the node. */
+#define LAST_REPLICA_FORMAT "%s's only UpToDate replica is on '%s'"
+
 struct replica_state {
 	bool has_problem;     /* false: it is UpToDate and connected, as far as is known */
 	bool blocks_failover; /* the problem is more than a peer that is lost or off */
@@ -25,6 +28,11 @@ struct replica_state replica_state(const struct cluster_state *cluster, int mirr
 bool mirror_has_split_brain(const struct cluster_state *cluster, int mirror);
 bool service_has_split_brain(
 	const struct cluster_state *cluster, const struct cluster_service *service);
+
+/* What the agent has published in the node's attribute mirror-RESOURCE-KIND; NULL if that is empty.
+ */
+const char *replica_attribute(
+	const xmlNode *cib, const char *node, const char *resource, const char *kind);
 
 /* True if an agent has published a split brain of this DRBD resource. Needs only the CIB. */
 bool split_brain_is_published(const xmlNode *cib, const char *resource);

@@ -189,7 +189,7 @@ static void find_in_attribute(struct finder *finder, const xmlNode *pair, int no
 			host, value);
 	if (claimed && *value && !is_last_replica(cluster, claimed, node))
 		report_problem(finder, PROBLEM_LAST_REPLICA_CLAIM, subject_on(claimed, node),
-			"%s's only UpToDate replica is on '%s'", claimed, host);
+			LAST_REPLICA_FORMAT, claimed, host);
 	if (scored && cib_score(value) < SCORE_UPTODATE)
 		report_problem(finder, PROBLEM_LOW_SCORE, subject_on(scored, node),
 			"DRBD resource '%s' is not up to date on '%s'", scored, host);
@@ -224,8 +224,7 @@ static void find_in_mirror(struct finder *finder, int mirror)
 			find_in_replica(finder, mirror, i);
 	if (last >= 0)
 		report_problem(finder, PROBLEM_LAST_REPLICA, subject_on(resource, last),
-			"the only UpToDate replica of %s is on %s", resource,
-			cluster->node[last].name);
+			LAST_REPLICA_FORMAT, resource, cluster->node[last].name);
 	else if (node_set_count(up) == 1)
 		report_problem(finder, PROBLEM_REPLICA_ALONE, subject_on(resource, first),
 			"%s is up only on %s, so its other replica may be out of date", resource,

@@ -11,6 +11,7 @@
 #include "base/state.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cli/arena.h"
 #include "cli/message.h"
 #include "cluster/cluster_state.h"
 #include "cluster/history.h"
@@ -33,9 +34,9 @@ static time_t read_end(const xmlNode *record)
 
 static bool has_fail_count(const xmlNode *record)
 {
-	char name[512];
+	const char *name =
+		arena_printf("fail-count-%s#migrate_to_0", xml_get(record->parent, "id"));
 
-	snprintf(name, sizeof(name), "fail-count-%s#migrate_to_0", xml_get(record->parent, "id"));
 	return history_attribute(xmlDocGetRootElement(record->doc),
 		       xml_get(record, "migrate_source"), name) != NULL;
 }

@@ -5,8 +5,8 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
-#include "base/cleanup.h"
 #include "cli/quote.h"
 
 struct problem_subject about_cluster(void)
@@ -41,25 +41,13 @@ struct problem_subject about_failure(const struct finder *finder, const struct f
 
 void set_advice(struct finder *finder, const char *advice, ...)
 {
-	size_t size;
-	FILE *to;
 	va_list args;
 
 	free(finder->command);
-	finder->command = NULL;
 	finder->advice = advice;
-	to = open_memstream(&finder->command, &size);
-	if (!to)
-		return;
 	va_start(args, advice);
-	for (const char *word = va_arg(args, const char *), *blank = ""; word;
-		word = va_arg(args, const char *), blank = " ") {
-		auto_free char *quoted = shell_quote(word);
-
-		fprintf(to, "%s%s", blank, quoted);
-	}
+	finder->command = strdup(shell_line(args));
 	va_end(args);
-	fclose(to);
 }
 
 void report_problem(struct finder *finder, enum problem_code code, struct problem_subject subject,

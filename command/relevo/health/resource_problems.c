@@ -13,6 +13,7 @@
 #include "base/state.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cli/arena.h"
 #include "cli/format.h"
 #include "cluster/data_records.h"
 #include "cluster/history.h"
@@ -157,18 +158,15 @@ static enum problem_code classify_failure(const xmlNode *record)
 }
 
 /* The exit reason, or the meaning of the exit code. */
-static void explain_failure(const xmlNode *record, char *words, size_t size)
+static const char *explain_failure(const xmlNode *record)
 {
-	const char *reason = xml_get(record, "exit-reason");
-
-	if (*reason)
-		snprintf(words, size, "%s", reason);
-	else if (xml_is(record, "op-status", "2"))
-		snprintf(words, size, "timed out");
-	else if (xml_is(record, "rc-code", "7"))
-		snprintf(words, size, "not running");
-	else
-		snprintf(words, size, "exit code %s", xml_get(record, "rc-code"));
+	if (*xml_get(record, "exit-reason"))
+		return xml_get(record, "exit-reason");
+	if (xml_is(record, "op-status", "2"))
+		return "timed out";
+	return xml_is(record, "rc-code", "7")
+		       ? "not running"
+		       : arena_printf("exit code %s", xml_get(record, "rc-code"));
 }
 
 void find_failed_actions(struct finder *finder)
@@ -180,9 +178,8 @@ void find_failed_actions(struct finder *finder)
 
 		for (const xmlNode *one = history_next_failure(state, NULL); one;
 			one = history_next_failure(state, one)) {
-			char when[PROBLEM_TIME_MAX], words[PROBLEM_MAX / 2];
+			char when[PROBLEM_TIME_MAX];
 
-			explain_failure(one, words, sizeof(words));
 			problem_time((time_t)atoll(xml_get(one, "last-rc-change")), when);
 			set_advice(finder,
 				"After the cause is fixed, this clears the failure so that the cluster tries again.",
@@ -191,7 +188,7 @@ void find_failed_actions(struct finder *finder)
 			report_problem(finder, classify_failure(one),
 				about_resource_on(xml_get(one->parent, "id"), node_set_of(i)),
 				"%s failed on %s at %s: %s", xml_get(one, "operation"),
-				cluster->node[i].name, when, words);
+				cluster->node[i].name, when, explain_failure(one));
 		}
 	}
 }

@@ -10,16 +10,16 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/utsname.h>
 #include <time.h>
 
-#include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/digest.h"
 #include "base/state.h"
+#include "cli/arena.h"
 #include "cli/plain.h"
+#include "cli/words.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "report/dashboard_history.h"
@@ -121,7 +121,7 @@ static struct sum count_services(const struct cluster_state *cluster)
 	for (int i = 0; i < cluster->services; i++) {
 		const struct cluster_service *one = &cluster->service[i];
 
-		if (!one->wanted || one->away || status_is_below(cluster, i) ||
+		if (!one->wanted || one->away || cluster->service[i].is_below ||
 			service_is_drained(cluster, one))
 			continue;
 		if (one->lost)
@@ -144,8 +144,8 @@ static const char *find_without_backends(const struct cluster_query *query)
 }
 
 /* Chooses the summary at the top of the dashboard. */
-static enum mood summarize_health(
-	const struct cluster_query *query, int problems, char *verdict, size_t size)
+static const char *summarize_health(
+	const struct cluster_query *query, int problems, enum mood *ret_mood)
 {
 	const struct cluster_state *cluster = &query->cluster;
 	struct sum sum = count_services(cluster);
@@ -154,35 +154,29 @@ static enum mood summarize_health(
 
 	while (node < cluster->nodes - 1 && cluster->node[node].state != NODE_LOST)
 		node++;
+	*ret_mood = DOWN;
 	if (!cluster->quorate)
-		snprintf(verdict, size, "No quorum in this partition, which runs %d of %d services",
-			sum.runs, all);
-	else if (sum.lost)
-		snprintf(verdict, size, "%.100s is lost: %d of %d services wait until it is fenced",
+		return arena_printf(
+			"No quorum in this partition, which runs %d of %d services", sum.runs, all);
+	if (sum.lost)
+		return arena_printf("%.100s is lost: %d of %d services wait until it is fenced",
 			cluster->node[node].name, sum.lost, all);
-	else if (sum.down == 1)
-		snprintf(verdict, size, "%.200s does not run", sum.first);
-	else if (sum.down)
-		snprintf(verdict, size, "%d of %d services do not run", sum.down, all);
-	else if (empty)
-		snprintf(verdict, size, "%.200s has no backend that is up", empty);
-	else if (problems)
-		snprintf(verdict, size, "All services run, but %s",
+	if (sum.down == 1)
+		return arena_printf("%.200s does not run", sum.first);
+	if (sum.down)
+		return arena_printf("%d of %d services do not run", sum.down, all);
+	if (empty)
+		return arena_printf("%.200s has no backend that is up", empty);
+	*ret_mood = problems ? CARE : WELL;
+	if (problems)
+		return arena_printf("All services run, but %s",
 			problems == 1 ? "something needs attention" : "some things need attention");
-	else if (status_site_loss_needs_person(query))
-		snprintf(
-			verdict, size, "No problems, but a lost site would need a manual failover");
-	else if (status_has_site_bound_service(query))
-		snprintf(
-			verdict, size, "No problems, but some services would stop with their site");
-	else if (query->sites > 1)
-		snprintf(verdict, size,
-			"No problems, and all services would survive a site failure");
-	else
-		snprintf(verdict, size, "No problems");
-	if (sum.lost || sum.down || empty || !cluster->quorate)
-		return DOWN;
-	return problems ? CARE : WELL;
+	if (status_site_loss_needs_person(query))
+		return "No problems, but a lost site would need a manual failover";
+	if (status_has_site_bound_service(query))
+		return "No problems, but some services would stop with their site";
+	return query->sites > 1 ? "No problems, and all services would survive a site failure"
+				: "No problems";
 }
 
 /* Equal problems are grouped, because 200 DRBD resources may be degraded for one reason. */
@@ -190,7 +184,8 @@ static enum mood summarize_health(
 #define PROBLEMS_SHOWN 10 /* problems that are visible; the others are collapsed */
 
 struct problem_group {
-	char *text, *advice, *names, *commands;
+	const char *text, *advice, *names;
+	struct words commands;
 	int count;
 	bool differs; /* the others differ in names and times */
 };
@@ -218,27 +213,24 @@ static bool have_same_text(const char *text, const char *other)
 	}
 }
 
-/* Appends to a string, unless memory runs out. */
-static void append(char **text, const char *between, const char *more)
+static void add_command(struct words *commands, const char *command)
 {
-	char *longer;
-
-	if (asprintf(&longer, "%s%s%s", *text ? *text : "", between, more) < 0)
-		return;
-	free(*text);
-	*text = longer;
+	for (int i = 0; i < commands->count; i++)
+		if (strstr(commands->word[i], command))
+			return;
+	words_add(commands, command);
 }
 
 static void collect_problem(void *data, const struct problem *problem)
 {
-	size_t size = 4 * strlen(problem->command) + 1;
-	auto_free char *command = malloc(size); /* a line of its own, whatever is in its names */
+	/* A command is a line of its own, whatever is in its names. */
+	const char *command = plain_text(problem->command);
+	struct problem_group group = { .text = arena_printf("%s", problem->text),
+		.advice = arena_printf("%s", problem->advice),
+		.names = arena_printf("%s", problem->about),
+		.count = 1 };
 	struct list *list = data;
-	struct problem_group *more;
 
-	if (!command)
-		return;
-	plain_format(command, size, problem->command);
 	for (int i = 0; i < list->count; i++) {
 		struct problem_group *one = &list->problem_group[i];
 
@@ -246,22 +238,13 @@ static void collect_problem(void *data, const struct problem *problem)
 			have_same_text(one->text, problem->text)) {
 			one->differs = one->differs || strcmp(one->text, problem->text) != 0;
 			if (one->count++ < NAMES_SHOWN)
-				append(&one->names, ", ", problem->about);
-			if (!strstr(one->commands, command))
-				append(&one->commands, "\n", command);
+				one->names = arena_printf("%s, %s", one->names, problem->about);
+			add_command(&one->commands, command);
 			return;
 		}
 	}
-	more = realloc(list->problem_group, ((size_t)list->count + 1) * sizeof(*more));
-	if (!more)
-		return;
-	list->problem_group = more;
-	more += list->count++;
-	*more = (struct problem_group){ .count = 1 };
-	append(&more->text, "", problem->text);
-	append(&more->advice, "", problem->advice);
-	append(&more->names, "", problem->about);
-	append(&more->commands, "", command);
+	add_command(&group.commands, command);
+	arena_append(list->problem_group, list->count, group);
 }
 
 static void print_sentence(const struct problem_group *one, FILE *to)
@@ -278,7 +261,7 @@ static void print_sentence(const struct problem_group *one, FILE *to)
 static bool have_same_remedy(const struct problem_group *one, const struct problem_group *other)
 {
 	return strcmp(one->advice, other->advice) == 0 &&
-	       strcmp(one->commands, other->commands) == 0;
+	       strcmp(words_join(&one->commands, "\n"), words_join(&other->commands, "\n")) == 0;
 }
 
 /*
@@ -287,6 +270,7 @@ static bool have_same_remedy(const struct problem_group *one, const struct probl
 static int print_problem(const struct list *list, int first, FILE *to)
 {
 	const struct problem_group *one = &list->problem_group[first];
+	const char *commands = words_join(&one->commands, "\n");
 	int i = first;
 
 	html_printf(to, "<li>");
@@ -294,9 +278,9 @@ static int print_problem(const struct list *list, int first, FILE *to)
 		print_sentence(&list->problem_group[i], to);
 	if (*one->advice)
 		html_printf(to, "<p class=\"advice\">%s</p>\n", one->advice);
-	if (*one->commands) {
+	if (*commands) {
 		html_printf(to, "<pre class=\"run\">");
-		html_put_lines(to, one->commands);
+		html_put_lines(to, commands);
 		html_printf(to, "</pre>\n");
 	}
 	html_printf(to, "</li>\n");
@@ -323,24 +307,13 @@ static void print_problems(const struct list *list, FILE *to)
 	html_printf(to, "</section>\n");
 }
 
-static void free_problems(struct list *list)
-{
-	for (int i = 0; i < list->count; i++) {
-		free(list->problem_group[i].text);
-		free(list->problem_group[i].advice);
-		free(list->problem_group[i].names);
-		free(list->problem_group[i].commands);
-	}
-	free(list->problem_group);
-}
-
 int dashboard_print(
 	const struct cluster_query *query, const json_t *outage_log, long long now, FILE *to)
 {
 	struct list list = { 0 };
 	int count = problems_find(query, collect_problem, &list);
-	char verdict[256];
-	enum mood mood = summarize_health(query, count, verdict, sizeof(verdict));
+	enum mood mood;
+	const char *verdict = summarize_health(query, count, &mood);
 
 	print_head(mood, verdict, now, to);
 	html_printf(to, "</header>\n<main>\n");
@@ -349,46 +322,41 @@ int dashboard_print(
 	dashboard_print_history(&query->cluster, outage_log, now, to);
 	html_printf(to, "</main>\n");
 	print_end(to);
-	free_problems(&list);
 	return count;
 }
 
 #define NOTHING "<main></main>"
 
 /* The part of the HTML between two markers, including them; NULL if one is missing. */
-static char *extract_section(const char *html, const char *from, const char *until)
+static const char *extract_section(const char *html, const char *from, const char *until)
 {
 	const char *begin = html ? strstr(html, from) : NULL;
 	const char *end = begin ? strstr(begin, until) : NULL;
 
-	return end ? strndup(begin, (size_t)(end - begin) + strlen(until)) : NULL;
+	return end ? arena_printf("%.*s%s", (int)(end - begin), begin, until) : NULL;
 }
 
 /* Prints what is known without Pacemaker. */
 static void print_without_pacemaker(
 	struct cluster_query *query, const struct deadline *deadline, FILE *to)
 {
-	auto_free char *rest = NULL;
-	size_t size;
-	FILE *part = open_memstream(&rest, &size);
+	struct arena_text rest;
 
-	if (!part)
-		return;
-	status_rest(query, deadline, part);
-	if (fclose(part) != 0 || !size)
+	status_rest(query, deadline, arena_text_open(&rest));
+	if (!*arena_text_close(&rest))
 		return;
 	html_printf(to, "<p>Reported by other daemons on this node:</p>\n<pre>");
-	html_put_lines(to, rest);
+	html_put_lines(to, rest.text);
 	html_printf(to, "</pre>\n");
 }
 
 void dashboard_print_down(struct cluster_query *query, const char *why, const char *before,
 	const struct deadline *deadline, FILE *to)
 {
-	auto_free char *seen = extract_section(before, "<main", "</main>"),
-		       *when = extract_section(before, "<time", "</time>");
+	const char *seen = extract_section(before, "<main", "</main>"),
+		   *when = extract_section(before, "<time", "</time>");
 	/* If the previous dashboard already had this section, keep its original time. */
-	auto_free char *older = extract_section(before, "<h2 id=\"before\">", "</h2>");
+	const char *older = extract_section(before, "<h2 id=\"before\">", "</h2>");
 	bool any = seen && strcmp(seen, NOTHING) != 0;
 
 	print_head(DOWN, "The cluster does not answer", time(NULL), to);

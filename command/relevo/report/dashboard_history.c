@@ -13,9 +13,9 @@
 #include <string.h>
 #include <time.h>
 
-#include "base/cleanup.h"
 #include "base/file.h"
 #include "base/state.h"
+#include "cli/arena.h"
 #include "cli/quote.h"
 #include "cluster/cluster_state.h"
 #include "report/drill_report.h"
@@ -48,22 +48,8 @@ struct event {
 
 struct day {
 	struct event *all;
-	int count, room;
+	int count;
 };
-
-static void add_event(struct day *day, const struct event *one)
-{
-	if (day->count == day->room) {
-		int room = 2 * day->room + 64;
-		struct event *more = realloc(day->all, (size_t)room * sizeof(*more));
-
-		if (!more)
-			return;
-		day->all = more;
-		day->room = room;
-	}
-	day->all[day->count++] = *one;
-}
 
 static int compare_begins(const void *one, const void *other)
 {
@@ -80,15 +66,16 @@ static void add_instant_events(
 		double when = (double)cluster->node[i].fenced;
 
 		if (when > now - DAY)
-			add_event(day,
-				&(struct event){ when, when, cluster->node[i].name, EVENT_FENCED });
+			arena_append(day->all, day->count,
+				(struct event){ when, when, cluster->node[i].name, EVENT_FENCED });
 	}
 	for (int i = 0; outage_log && i < cluster->services; i++) {
 		double seen = outage_log_last_seen(outage_log, cluster->service[i].name);
 
-		if (cluster->service[i].lost && !status_is_below(cluster, i))
-			add_event(day, &(struct event){ seen > 0 ? seen : now, now,
-					       cluster->service[i].name, EVENT_DOUBT });
+		if (cluster->service[i].lost && !cluster->service[i].is_below)
+			arena_append(day->all, day->count,
+				(struct event){ seen > 0 ? seen : now, now,
+					cluster->service[i].name, EVENT_DOUBT });
 	}
 }
 
@@ -105,9 +92,10 @@ static struct day read_day(
 		size_t i;
 
 		json_array_foreach (recent, i, one) {
-			add_event(&day, &(struct event){ json_number_value(json_array_get(one, 0)),
-						json_number_value(json_array_get(one, 1)), name,
-						EVENT_OUTAGE });
+			arena_append(day.all, day.count,
+				(struct event){ json_number_value(json_array_get(one, 0)),
+					json_number_value(json_array_get(one, 1)), name,
+					EVENT_OUTAGE });
 		}
 		json_decref(recent);
 	}
@@ -200,7 +188,6 @@ static void print_day(
 		i = print_event(&day, i, to);
 	if (day.count)
 		html_printf(to, "</ul>\n");
-	free(day.all);
 }
 
 /* A service's seconds in each month, this one first. */
@@ -212,17 +199,15 @@ struct downtime {
 static int read_months(const json_t *outage_log, long long now, struct downtime **ret)
 {
 	json_t *services = json_object_get(outage_log, "services"), *entry;
-	struct downtime *all = calloc(json_object_size(services) + 1, sizeof(*all));
+	struct downtime *all = arena_alloc(json_object_size(services) * sizeof(*all));
 	const char *name;
 	int count = 0;
 
 	*ret = all;
 	json_object_foreach (services, name, entry) {
-		json_t *months = all ? outage_log_months(outage_log, name, now) : NULL;
+		json_t *months = outage_log_months(outage_log, name, now);
 		char month[MONTH_MAX];
 
-		if (!all)
-			break;
 		all[count].service = name;
 		for (int back = 0; back < MONTHS; back++)
 			all[count].seconds[back] = json_number_value(
@@ -278,7 +263,7 @@ static void print_month(
 
 static void print_months(const json_t *outage_log, long long now, FILE *to)
 {
-	auto_free struct downtime *all = NULL;
+	struct downtime *all = NULL;
 	int count = read_months(outage_log, now, &all);
 	char month[MONTH_MAX], first[MONTH_MAX], day[PROBLEM_TIME_MAX];
 	double most = 1;
@@ -297,12 +282,10 @@ static void print_months(const json_t *outage_log, long long now, FILE *to)
 }
 
 /* The content of a file of the last drill; NULL if it cannot be read. */
-static char *read_drill_file(const char *report, const char *end, size_t *ret_size)
+static const char *read_drill_file(const char *report, const char *end, size_t *ret_size)
 {
-	char path[PATH_MAX + 8];
-
-	snprintf(path, sizeof(path), "%s%s", report, end);
-	return file_text_of_others(path, REPORT_MAX, ret_size);
+	return arena_own(
+		file_text_of_others(arena_printf("%s%s", report, end), REPORT_MAX, ret_size));
 }
 
 static void print_drill(const struct cluster_state *cluster, FILE *to)
@@ -310,8 +293,8 @@ static void print_drill(const struct cluster_state *cluster, FILE *to)
 	char path[PATH_MAX];
 	size_t text_size = 0, size = 0;
 	bool found = drill_report_newest(DRILL_FOLDER, "", path);
-	auto_free char *text = found ? read_drill_file(path, ".txt", &text_size) : NULL;
-	auto_free char *drawn = found ? read_drill_file(path, ".svg", &size) : NULL;
+	const char *text = found ? read_drill_file(path, ".txt", &text_size) : NULL;
+	const char *drawn = found ? read_drill_file(path, ".svg", &size) : NULL;
 
 	html_printf(to, "<h3>The last drill</h3>\n");
 	if (found && !text) {
@@ -319,12 +302,10 @@ static void print_drill(const struct cluster_state *cluster, FILE *to)
 		return;
 	}
 	if (!text) {
-		auto_free char *site = shell_quote(cluster->sites ? cluster->site[0] : "NAME");
-
 		html_printf(to,
 			"<p>No drill has run on this node. This tests the failover of a site, and then fails back:</p>\n"
 			"<pre class=\"run\">relevo drill site %s</pre>\n",
-			site);
+			shell_word(cluster->sites ? cluster->site[0] : "NAME"));
 		return;
 	}
 	if (drawn) {

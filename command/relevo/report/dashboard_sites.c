@@ -15,7 +15,7 @@
 #include "base/cleanup.h"
 #include "base/log.h"
 #include "base/xml.h"
-#include "cli/format.h"
+#include "cli/arena.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/constraints.h"
@@ -33,11 +33,6 @@
 
 #define COMPACT_THRESHOLD 40 /* above this many services, a site shows only their names */
 #define HEALTHY_SHOWN     10 /* healthy DRBD resources that are named */
-
-static const char *plural(int count)
-{
-	return count == 1 ? "" : "s";
-}
 
 /* True for a site that only provides votes: no service runs or may run there. */
 static bool is_quorum_site(const struct cluster_state *cluster, const char *site)
@@ -65,9 +60,9 @@ static bool is_drained(const struct cluster_state *cluster, const char *node)
 
 static void print_memory(const struct cluster_state *cluster, int node, FILE *to)
 {
-	char used[MEMORY_TEXT_MAX], left[MEMORY_TEXT_MAX];
+	const char *used, *left;
 
-	if (!status_node_memory(cluster, node, used, left))
+	if (!status_node_memory(cluster, node, &used, &left))
 		return;
 	html_printf(to, " <small class=\"memory\">Memory: %s used, %s free</small>", used, left);
 	if (!memory_is_known(cluster, node))
@@ -93,7 +88,6 @@ static void print_node(const struct cluster_state *cluster, const struct cluster
 	bool drained = is_drained(cluster, node->name);
 	bool hidden = node->state == NODE_LOST && !cluster->quorate;
 	int style = drained && node->state == NODE_ONLINE ? NODE_STANDBY : (int)node->state;
-	char age[64];
 
 	html_printf(to, "<li class=\"%s\"><span>%s</span> <b>%s</b> %s%s", states[style].mood,
 		states[style].sign, node->name,
@@ -102,8 +96,7 @@ static void print_node(const struct cluster_state *cluster, const struct cluster
 	if (node->is_spare)
 		html_printf(to, ", spare");
 	if (node->fenced)
-		html_printf(
-			to, ", fenced %s ago", format_age(now - node->fenced, age, sizeof(age)));
+		html_printf(to, ", fenced %s ago", status_age(now - node->fenced));
 	print_memory(cluster, (int)(node - cluster->node), to);
 	html_printf(to, "</li>\n");
 }
@@ -133,10 +126,9 @@ static void print_service(const struct cluster_state *cluster,
 {
 	node_set here = node_set_and(service->on, nodes);
 	bool lost = are_lost(cluster, here), cares = node_set_overlaps(service->degraded, nodes);
-	char place[CELL], mirror[CELL], age[64];
-	bool is_redundant = status_mirror(cluster, service, mirror);
+	const char *mirror;
+	bool is_redundant = status_mirror(cluster, service, &mirror);
 
-	status_nodes(cluster, here, place, sizeof(place));
 	html_printf(to, "<li class=\"%s\"><b>%s%s</b>",
 		lost                         ? "down"
 		: cares || !service->managed ? "care"
@@ -148,11 +140,11 @@ static void print_service(const struct cluster_state *cluster,
 	if (!many || lost || cares) {
 		html_printf(to, " <small>%s", service_kind_name(service));
 		if (node_set_count(nodes) > 1)
-			html_printf(to, " on %s", place);
+			html_printf(to, " on %s", status_node_list(cluster, here));
 		if (lost)
 			html_printf(to, ", state unknown");
 		else if (service->since)
-			html_printf(to, ", %s", format_age(now - service->since, age, sizeof(age)));
+			html_printf(to, ", %s", status_age(now - service->since));
 		if (!lost && !is_redundant)
 			html_printf(to, ", DRBD %s", mirror);
 		if (!service->managed)
@@ -170,7 +162,7 @@ static void print_services(
 
 	for (int i = 0; i < cluster->services; i++)
 		count += node_set_overlaps(cluster->service[i].on, nodes) &&
-			 !status_is_below(cluster, i);
+			 !cluster->service[i].is_below;
 	if (!count) {
 		html_printf(to, "<p class=\"empty\">Nothing runs here.</p>\n");
 		return;
@@ -179,7 +171,7 @@ static void print_services(
 	html_printf(to, "<ul class=\"services%s\">\n", many ? " many" : "");
 	for (int i = 0; i < cluster->services; i++)
 		if (node_set_overlaps(cluster->service[i].on, nodes) &&
-			!status_is_below(cluster, i))
+			!cluster->service[i].is_below)
 			print_service(cluster, &cluster->service[i], nodes, many, now, to);
 	html_printf(to, "</ul>\n");
 }
@@ -200,7 +192,7 @@ static bool is_affected(
 {
 	const struct cluster_service *one = &query->cluster.service[service];
 
-	return !status_is_below(&query->cluster, service) &&
+	return !query->cluster.service[service].is_below &&
 	       (node_set_overlaps(one->on, cluster_site_nodes(&query->cluster, site->site)) ||
 		       site->result[service].kind == FORECAST_ENDS);
 }
@@ -229,22 +221,12 @@ static struct outcome count_outcome(
 	return all;
 }
 
-static bool has_node_of_site(const struct cluster_state *cluster, node_set nodes, const char *site)
-{
-	for (int i = node_set_first(nodes); i >= 0; i = node_set_first(nodes)) {
-		if (strcmp(cluster->node[i].site, site) == 0)
-			return true;
-		nodes = node_set_minus(nodes, node_set_of(i));
-	}
-	return false;
-}
-
 /* The numbers of the cards to which a service would move, for dashboard.js. */
 static void print_targets(const struct cluster_state *cluster, node_set nodes, FILE *to)
 {
 	html_printf(to, " data-to=\"");
 	for (int i = 0; i < cluster->sites; i++)
-		if (has_node_of_site(cluster, nodes, cluster->site[i]))
+		if (node_set_overlaps(nodes, cluster_site_nodes(cluster, cluster->site[i])))
 			html_printf(to, "%d ", i);
 	html_printf(to, "\"");
 }
@@ -255,11 +237,10 @@ static void print_forecast(const struct cluster_state *cluster, const struct for
 	const struct forecast *one = &site->result[service];
 	const char *name = cluster->service[service].name;
 	long ms = forecast_downtime(site, service, FAILURE_HOST);
-	char nodes[CELL], time[32] = "";
+	const char *nodes = status_node_list(cluster, one->on), *time = "";
 
-	status_nodes(cluster, one->on, nodes, sizeof(nodes));
 	if (ms >= 0)
-		snprintf(time, sizeof(time), " in %ld%s s", ms / 1000 + 1, one->ms < 0 ? "+" : "");
+		time = arena_printf(" in %ld%s s", ms / 1000 + 1, one->ms < 0 ? "+" : "");
 	if (one->kind == FORECAST_ENDS)
 		html_printf(to, "<li class=\"ends\"><b>%s</b> \u2716 would not run: %s</li>\n",
 			name, one->reason);
@@ -306,7 +287,6 @@ static void print_summary(const struct cluster_state *cluster, const struct outc
 {
 	bool lost = are_lost(cluster, cluster_site_nodes(cluster, site->site));
 	bool waits = false;
-	char names[CELL];
 
 	for (int i = 0; i < cluster->services && !lost; i++)
 		waits |= forecast_waits_for_person(site, i, FAILURE_HOST);
@@ -318,10 +298,8 @@ static void print_summary(const struct cluster_state *cluster, const struct outc
 	if (all->moves + all->leaves)
 		html_printf(to, "%d move%s", all->moves + all->leaves,
 			all->moves + all->leaves == 1 ? "s" : "");
-	if (node_set_count(all->to) == 1) {
-		status_nodes(cluster, all->to, names, sizeof(names));
-		html_printf(to, " to %s", names);
-	}
+	if (node_set_count(all->to) == 1)
+		html_printf(to, " to %s", status_node_list(cluster, all->to));
 	if (all->moves && !lost && !forecast_needs_person(site, FAILURE_HOST))
 		print_downtime(site, all, FAILURE_HOST, to);
 	if (all->overcommits)
@@ -463,9 +441,9 @@ static void print_mirrors(const struct cluster_state *cluster, FILE *to)
 		return;
 	html_printf(to, "<section class=\"mirrors\">\n<h3>DRBD resources</h3>\n<ul>\n");
 	for (int i = 0; i < cluster->mirrors; i++) {
-		char state[CELL];
+		const char *state;
 
-		if (!status_mirror(cluster, &cluster->service[cluster->mirror[i].service], state))
+		if (!status_mirror(cluster, &cluster->service[cluster->mirror[i].service], &state))
 			print_mirror(cluster, i, state, to);
 		else if (good++ < HEALTHY_SHOWN)
 			html_printf(to, "<li class=\"well\"><b>%s</b> \u21c4 UpToDate</li>\n",
@@ -479,12 +457,9 @@ static void print_mirrors(const struct cluster_state *cluster, FILE *to)
 
 static void print_balanced(const struct balanced *one, FILE *to)
 {
-	char addresses[CELL], count[CELL], down[CELL];
+	const char *addresses = balanced_format_addresses(one), *down = balanced_format_down(one);
 	const char *mood = "runs";
 
-	balanced_format_addresses(one, addresses);
-	balanced_format_count(one, count);
-	balanced_format_down(one, down);
 	if (balanced_has_no_backend_up(one))
 		mood = "down";
 	else if (!balanced_is_known(one))
@@ -492,8 +467,8 @@ static void print_balanced(const struct balanced *one, FILE *to)
 	else if (*down)
 		mood = "care";
 	html_printf(to, "<li class=\"%s\"><b>%s</b> <small>%s%sbackends up: %s%s%s</small></li>\n",
-		mood, one->name, addresses, *addresses ? ", " : "", count, *down ? "; down: " : "",
-		down);
+		mood, one->name, addresses, *addresses ? ", " : "", balanced_format_count(one),
+		*down ? "; down: " : "", down);
 }
 
 static void print_balancers(const struct cluster_query *query, FILE *to)
@@ -530,7 +505,7 @@ static void print_votes(const struct cluster_query *query, long long now, FILE *
 		of_nodes += votes->node[i].votes;
 	if (votes->total)
 		html_printf(to, "<p>%d vote%s here%s, %d are a quorum.</p>\n", votes->total,
-			plural(votes->total),
+			votes->total == 1 ? "" : "s",
 			votes->total > of_nodes ? ", with that of the quorum device" : "",
 			votes->quorum);
 	else
@@ -547,14 +522,14 @@ static void print_inactive(const struct cluster_state *cluster, FILE *to)
 	for (int i = 0; i < cluster->services; i++) {
 		const struct cluster_service *one = &cluster->service[i];
 		bool down = one->wanted && !one->away && !service_waits_for_host(cluster, one);
-		char place[CELL];
+		const char *place;
 
-		if (node_set_any(one->on) || status_is_below(cluster, i))
+		if (node_set_any(one->on) || cluster->service[i].is_below)
 			continue;
 		if (count++ == 0)
 			html_printf(to,
 				"<section class=\"nowhere\">\n<h3>Runs nowhere</h3>\n<ul class=\"services\">\n");
-		status_place(cluster, one, place);
+		place = status_place(cluster, one);
 		html_printf(to, "<li class=\"%s\"><b>%s%s</b> <small>%s%s%s</small></li>\n",
 			down ? "down" : "rests", down ? "\u2716 " : "", one->name,
 			service_kind_name(one), *place == '(' ? " " : "",

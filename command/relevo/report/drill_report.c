@@ -19,6 +19,7 @@
 #include "base/deadline.h"
 #include "base/file.h"
 #include "base/json.h"
+#include "cli/arena.h"
 #include "cli/message.h"
 #include "relocate/probe.h"
 #include "relocate/relocation_record.h"
@@ -107,8 +108,7 @@ json_t *drill_report_last(const char *folder, const struct relocation_record *re
 	format_file_prefix(record, prefix);
 	if (!drill_report_newest(folder, prefix, path))
 		return NULL;
-	strncat(path, ".json", sizeof(path) - strlen(path) - 1);
-	last = json_load_file(path, 0, NULL);
+	last = json_load_file(arena_printf("%s.json", path), 0, NULL);
 	if (!json_array_size(json_object_get(last, "services")) ==
 		!service_moves_any_leaves(&record->services))
 		return last;
@@ -184,29 +184,23 @@ json_t *drill_report_json(const struct relocation_record *record)
 }
 
 /* "0.31 s"; a downtime that is too short to measure is 0. */
-static const char *format_seconds(const json_t *value, char text[24])
+static const char *format_seconds(const json_t *value)
 {
 	if (!json_is_number(value))
 		return "an unknown time";
-	snprintf(text, 24, json_number_value(value) > 0 ? "%.2f s" : "less than 0.1 s",
-		json_number_value(value));
-	return text;
+	return json_number_value(value) > 0 ? arena_printf("%.2f s", json_number_value(value))
+					    : "less than 0.1 s";
 }
 
 /* "0.31 s (last time 0.29 s)" */
-static const char *format_comparison(
-	const json_t *now, const json_t *last, const char *name, char text[80])
+static const char *format_comparison(const json_t *now, const json_t *last, const char *name)
 {
+	const char *text = format_seconds(json_object_get(now, name));
 	const json_t *before = json_object_get(last, name);
-	char one[24], other[24];
 
-	if (json_is_number(before))
-		snprintf(text, 80, "%s (last time %s)",
-			format_seconds(json_object_get(now, name), one),
-			format_seconds(before, other));
-	else
-		snprintf(text, 80, "%s", format_seconds(json_object_get(now, name), one));
-	return text;
+	return json_is_number(before)
+		       ? arena_printf("%s (last time %s)", text, format_seconds(before))
+		       : text;
 }
 
 static const json_t *find_client(const json_t *report, const char *name)
@@ -242,15 +236,14 @@ static void print_client(const json_t *client, const json_t *last, FILE *to)
 {
 	const json_t *before = find_client(last, json_member(client, "name"));
 	json_int_t count = json_integer_value(json_object_get(client, "silences"));
-	char longest[80], away[80], back[80];
 
 	cli_print_line(to, "  %s had a longest downtime of %s", json_member(client, "name"),
-		format_comparison(client, before, "longest_s", longest));
+		format_comparison(client, before, "longest_s"));
 	if (count < 2)
 		return;
 	cli_print_line(to, "    total of its %lld outages: %s during failover, %s during failback",
-		(long long)count, format_comparison(client, before, "silent_away_s", away),
-		format_comparison(client, before, "silent_back_s", back));
+		(long long)count, format_comparison(client, before, "silent_away_s"),
+		format_comparison(client, before, "silent_back_s"));
 }
 
 /* Prints the phases of the failover after a node was cut off. */
@@ -275,7 +268,6 @@ void drill_report_print(const json_t *report, const json_t *last, FILE *to)
 {
 	const json_t *services = json_object_get(report, "services");
 	const json_t *clients = json_object_get(report, "clients");
-	char away[80], back[80];
 
 	cli_print_line(to, "drill %s %s at %s, seen from %s: %s", json_member(report, "drill"),
 		json_member(report, "name"), json_member(report, "begun"),
@@ -284,18 +276,18 @@ void drill_report_print(const json_t *report, const json_t *last, FILE *to)
 							    : json_member(report, "problem"));
 	if (json_is_number(json_object_get(report, "reset_s")))
 		cli_print_line(to, "  its watchdog reset it after %s",
-			format_comparison(report, last, "reset_s", away));
+			format_comparison(report, last, "reset_s"));
 	for (size_t i = 0; i < json_array_size(services); i++)
 		print_service(json_array_get(services, i), to);
 	if (json_array_size(services) || !json_is_number(json_object_get(report, "fenced_s"))) {
 		cli_print_line(to, "  the failover took %s, the failback %s",
-			format_comparison(report, last, "away_s", away),
-			format_comparison(report, last, "back_s", back));
+			format_comparison(report, last, "away_s"),
+			format_comparison(report, last, "back_s"));
 		print_failover(report, to);
 	} else {
 		cli_print_line(to, "  fencing took %s, and the node rejoined after %s",
-			format_comparison(report, last, "fenced_s", away),
-			format_comparison(report, last, "back_s", back));
+			format_comparison(report, last, "fenced_s"),
+			format_comparison(report, last, "back_s"));
 	}
 	for (size_t i = 0; i < json_array_size(clients); i++)
 		print_client(json_array_get(clients, i), last, to);
@@ -304,10 +296,9 @@ void drill_report_print(const json_t *report, const json_t *last, FILE *to)
 /* Creates the report's file with this extension, never reusing an existing file. */
 static FILE *open_report_file(const char *report, const char *end)
 {
-	char path[PATH_MAX + 8];
+	const char *path = arena_printf("%s%s", report, end);
 	int fd;
 
-	snprintf(path, sizeof(path), "%s%s", report, end);
 	file_remove(path);
 	fd = file_open(path, O_WRONLY | O_CREAT | O_EXCL, 0666);
 	if (fd < 0)
@@ -349,7 +340,7 @@ int drill_report_save(const char *folder, const struct relocation_record *record
 	const json_t *report, const json_t *last, char ret_path[PATH_MAX])
 {
 	static const char *const ends[] = { ".json", ".txt", ".svg" };
-	char prefix[PREFIX_SIZE], stamp[32], path[PATH_MAX + 8];
+	char prefix[PREFIX_SIZE], stamp[32];
 	struct tm tm;
 	int r;
 
@@ -358,9 +349,7 @@ int drill_report_save(const char *folder, const struct relocation_record *record
 	strftime(stamp, sizeof(stamp), STAMP, &tm);
 	snprintf(ret_path, PATH_MAX, "%s/%s%s", folder, prefix, stamp);
 	r = write_report_files(ret_path, record, report, last);
-	for (size_t i = 0; r < 0 && i < ARRAY_SIZE(ends); i++) {
-		snprintf(path, sizeof(path), "%s%s", ret_path, ends[i]);
-		file_remove(path);
-	}
+	for (size_t i = 0; r < 0 && i < ARRAY_SIZE(ends); i++)
+		file_remove(arena_printf("%s%s", ret_path, ends[i]));
 	return r;
 }

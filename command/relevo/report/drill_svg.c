@@ -12,6 +12,7 @@
 
 #include "base/cleanup.h"
 #include "base/deadline.h"
+#include "cli/arena.h"
 #include "cli/plain.h"
 #include "ocf/metadata.h"
 #include "relocate/probe.h"
@@ -113,18 +114,16 @@ static void label(const struct panel *panel, double y, const char *name)
 
 static void draw_service(const struct panel *panel, double y, const struct service_move *service)
 {
-	char words[256]; /* more than fits into any bar */
-
 	label(panel, y, service->id);
 	for (int i = 0; i < service->stay_count; i++) {
 		const struct service_stay *stay = &service->stays[i];
 		const struct colour *colour =
 			strcmp(stay->place, service->home) == 0 ? &at_home : &elsewhere;
 
-		snprintf(words, sizeof(words), "on %s", stay->place);
 		bar(panel, y, i ? stay->since : panel->begin,
 			i + 1 < service->stay_count ? stay[1].since : panel->end,
-			*stay->place ? colour : &nowhere, *stay->place ? words : "nowhere");
+			*stay->place ? colour : &nowhere,
+			*stay->place ? arena_printf("on %s", stay->place) : "nowhere");
 	}
 }
 
@@ -136,11 +135,9 @@ static void draw_downtime(
 	double left = x_of(panel, silence->from), right = x_of(panel, silence->to);
 	double before = number ? x_of(panel, silence[-1].to) : panel->left;
 	double after = number + 1 < target->count ? x_of(panel, silence[1].from) : WIDTH - RIGHT;
-	char words[32];
-	double needed;
+	const char *words = arena_printf("%.2f s", (double)(silence->to - silence->from) / 1e3);
+	double needed = width_of(words) + 6;
 
-	snprintf(words, sizeof(words), "%.2f s", (double)(silence->to - silence->from) / 1e3);
-	needed = width_of(words) + 6;
 	bar(panel, y, silence->from, silence->to, &outage, words);
 	if (silence->to <= panel->begin || silence->from >= panel->end || needed <= right - left)
 		return;
@@ -165,7 +162,6 @@ static void draw_axis(const struct panel *panel, double top, double bottom)
 {
 	static const int steps[] = { 500, 1000, 2000, 5000, 10000, 20000, 60000, 300000, 1800000 };
 	size_t step = 0;
-	char words[32];
 
 	while (step < ARRAY_SIZE(steps) - 1 && (panel->end - panel->begin) / steps[step] > 14)
 		step++;
@@ -174,8 +170,8 @@ static void draw_axis(const struct panel *panel, double top, double bottom)
 		double x = x_of(panel, t);
 
 		line(panel->to, x, top, x, bottom + 5, t == panel->zero ? "#94a3b8" : "#e5e7eb");
-		snprintf(words, sizeof(words), "%g", (double)(t - panel->zero) / 1e3);
-		text(panel->to, x, bottom + 19, "middle", "#475569", 11, words);
+		text(panel->to, x, bottom + 19, "middle", "#475569", 11,
+			arena_printf("%g", (double)(t - panel->zero) / 1e3));
 	}
 	text(panel->to, WIDTH - RIGHT, bottom + 35, "end", "#475569", 11, panel->axis);
 }
@@ -254,12 +250,8 @@ static void draw_panel(const struct panel *panel, const struct relocation_record
 			y += LANE + GAP;
 		}
 	if (lanes > LANES_MAX) {
-		char words[64];
-
-		snprintf(words, sizeof(words), "and %d more: see the text report",
-			lanes - LANES_MAX);
 		text(panel->to, panel->left + INDENT, y + LANE / 2.0 + 4, "start", "#1f2937", 12,
-			words);
+			arena_printf("and %d more: see the text report", lanes - LANES_MAX));
 		y += LANE + GAP;
 	}
 	for (int i = 0; i < record->client.count; i++)

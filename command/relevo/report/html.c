@@ -6,21 +6,11 @@
 #include <stdarg.h>
 #include <stdint.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-#include "base/cleanup.h"
+#include "cli/arena.h"
 #include "cli/plain.h"
 #include "ocf/metadata.h"
-
-static void print_text(FILE *to, const char *text)
-{
-	size_t size = 4 * strlen(text) + 1;
-	auto_free char *shown = malloc(size);
-
-	if (shown)
-		markup_xml(to, plain_format(shown, size, text));
-}
 
 void html_printf(FILE *to, const char *format, ...)
 {
@@ -31,7 +21,7 @@ void html_printf(FILE *to, const char *format, ...)
 		if (*format != '%')
 			fputc(*format, to);
 		else if (*++format == 's')
-			print_text(to, va_arg(args, const char *));
+			markup_xml(to, plain_text(va_arg(args, const char *)));
 		else if (*format == 'd')
 			fprintf(to, "%d", va_arg(args, int));
 	}
@@ -42,10 +32,8 @@ void html_put_lines(FILE *to, const char *text)
 {
 	while (*text) {
 		size_t length = strcspn(text, "\n");
-		auto_free char *line = strndup(text, length);
 
-		if (line)
-			print_text(to, line);
+		html_printf(to, "%s", arena_printf("%.*s", (int)length, text));
 		text += length;
 		if (*text)
 			fputc(*text++, to);

@@ -12,8 +12,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "base/cleanup.h"
 #include "base/deadline.h"
+#include "cli/arena.h"
 #include "report/dashboard.h"
 
 static const char *reason_phrase(int status)
@@ -27,8 +27,6 @@ static const char *reason_phrase(int status)
 		return "Method Not Allowed";
 	case 431:
 		return "Request Header Fields Too Large";
-	case 503:
-		return "Service Unavailable";
 	default:
 		return "Bad Request";
 	}
@@ -156,17 +154,14 @@ static void print_html_headers(FILE *to)
 int http_respond(int fd, int status, const struct http_request *request, const char *body,
 	size_t size, const struct deadline *deadline)
 {
-	auto_free char *text = NULL;
-	size_t length = 0;
-	char words[128];
-	FILE *to = open_memstream(&text, &length);
+	struct arena_text head;
+	FILE *to = arena_text_open(&head);
+	const char *text;
 	int r;
 
-	if (!to)
-		return -ENOMEM;
 	if (status != 200) {
-		size = (size_t)snprintf(words, sizeof(words), "%s\n", reason_phrase(status));
-		body = words;
+		body = arena_printf("%s\n", reason_phrase(status));
+		size = strlen(body);
 	}
 	fprintf(to, "HTTP/1.1 %d %.*s\r\n", status, (int)strcspn(reason_phrase(status), ":"),
 		reason_phrase(status));
@@ -176,11 +171,10 @@ int http_respond(int fd, int status, const struct http_request *request, const c
 		fputs("Content-Type: text/plain; version=0.0.4; charset=utf-8\r\n", to);
 	fprintf(to, "Content-Length: %zu\r\n%sConnection: close\r\n\r\n", size,
 		status == 405 ? "Allow: GET, HEAD\r\n" : "");
-	if (fclose(to) != 0)
-		return -ENOMEM;
+	text = arena_text_close(&head);
 	/* A client that stops reading must not hold this process. */
 	fcntl(fd, F_SETFL, fcntl(fd, F_GETFL) | O_NONBLOCK);
-	r = write_all(fd, text, length, deadline);
+	r = write_all(fd, text, head.size, deadline);
 	if (r == 0 && !request->head)
 		r = write_all(fd, body, size, deadline);
 	shutdown(fd, SHUT_WR);

@@ -9,11 +9,11 @@
 #include <time.h>
 
 #include "base/child.h"
-#include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/log.h"
 #include "base/process.h"
 #include "base/state.h"
+#include "cli/arena.h"
 #include "cli/quote.h"
 #include "cluster/cluster_tools.h"
 #include "fencing/sbd_config.h"
@@ -22,29 +22,25 @@
 
 #define SYSTEMCTL_MS    2000
 #define REBOOTS_SHOWN   200 /* bytes of a list of nodes that fit into a message */
-#define CHOICES_MAX     (REBOOTS_SHOWN + 160)
 #define CANCEL_THE_BOOT "systemctl stop corosync cancels the start"
 
 /* Without its --reboot, the command would power off a node that nothing switches on again. */
-static const char *describe_choices(const char *reboots, char ret[CHOICES_MAX])
+static const char *describe_choices(const char *reboots)
 {
-	auto_free char *quoted = shell_quote(reboots);
-	char command[REBOOTS_SHOWN + 32] = "relevo shutdown";
+	const char *quoted = shell_word(reboots), *command = "relevo shutdown";
 
 	if (strlen(quoted) > REBOOTS_SHOWN)
-		snprintf(command, sizeof(command), "the same command");
+		command = "the same command";
 	else if (*reboots)
-		snprintf(command, sizeof(command), "relevo shutdown --reboot=%s", quoted);
-	snprintf(ret, CHOICES_MAX,
+		command = arena_printf("relevo shutdown --reboot=%s", quoted);
+	return arena_printf(
 		"if that was interrupted, %s finishes it, and relevo shutdown --cancel starts the services again",
 		command);
-	return ret;
 }
 
 void find_unfinished_shutdown(struct finder *finder)
 {
 	const char *reboots = cluster_shutdown_reboots(&finder->query->cluster);
-	char choices[CHOICES_MAX];
 
 	if (!reboots)
 		return;
@@ -52,12 +48,12 @@ void find_unfinished_shutdown(struct finder *finder)
 		"If relevo shutdown was interrupted, run it again with the same options. This starts the services again instead.",
 		"relevo", "shutdown", "--cancel", NULL);
 	report_problem(finder, PROBLEM_UNFINISHED, about_cluster(),
-		"the cluster is being shut down (%s)", describe_choices(reboots, choices));
+		"the cluster is being shut down (%s)", describe_choices(reboots));
 }
 
 static bool explain_shutdown(char why[REASON_MAX])
 {
-	char reboots[STATE_MAX] = "", choices[CHOICES_MAX];
+	char reboots[STATE_MAX] = "";
 	struct state state;
 
 	if (state_load(&state, SHUTDOWN_STATE) < 0)
@@ -65,7 +61,7 @@ static bool explain_shutdown(char why[REASON_MAX])
 	state_get(&state, "reboot", reboots, sizeof(reboots));
 	snprintf(why, REASON_MAX,
 		"pacemaker does not run here, because relevo shutdown has stopped it (%s)",
-		describe_choices(reboots, choices));
+		describe_choices(reboots));
 	return true;
 }
 

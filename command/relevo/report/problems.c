@@ -15,6 +15,8 @@
 
 #include "base/key_table.h"
 #include "base/state.h"
+#include "cli/arena.h"
+#include "cli/words.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/forecast.h"
@@ -29,7 +31,6 @@
 #include "report/notifier_state.h"
 #include "report/power_state.h"
 #include "report/status_backends.h"
-#include "report/status_format.h"
 #include "report/status_memory.h"
 #include "report/status_operations.h"
 #include "report/status_relocations.h"
@@ -50,14 +51,14 @@ static bool has_last_good_replica(const struct cluster_state *cluster, int mirro
 static void find_last_good_replicas(struct finder *finder, int node)
 {
 	const struct cluster_state *cluster = &finder->query->cluster;
-	char names[PROBLEM_MAX / 2];
-	size_t used = 0;
+	struct words shown = { 0 };
+	const char *names;
 	int count = 0;
 
 	for (int i = 0; i < cluster->mirrors; i++)
 		if (has_last_good_replica(cluster, i, node) && count++ < NAMES_SHOWN)
-			used += (size_t)snprintf(names + used, sizeof(names) - used, "%s%.40s",
-				used ? ", " : "", cluster->mirror[i].resource);
+			words_add(&shown, arena_printf("%.40s", cluster->mirror[i].resource));
+	names = words_join(&shown, ", ");
 	if (count)
 		set_advice(finder, "This shows the resync progress of the other replicas.", "ssh",
 			cluster->node[node].name, "drbdadm", "status", NULL);
@@ -147,11 +148,10 @@ static void report_waiting(
 {
 	const struct cluster_state *cluster = &finder->query->cluster;
 	const char *node = cluster->node[wait->awaited].name;
-	char option[CELL], advice[PROBLEM_MAX];
+	char advice[PROBLEM_MAX];
 
-	snprintf(option, sizeof(option), "--without=%s", node);
 	set_advice(finder, replica_wait_advice(cluster, wait, advice, sizeof(advice)), "relevo",
-		"recover", option, NULL);
+		"recover", arena_printf("--without=%s", node), NULL);
 	report_problem(finder, PROBLEM_NOT_RUNNING, about_resource(service),
 		"%s: it waits for %s, whose replica may be newer; no replica is known to be current",
 		wait->is_frozen ? "has its I/O suspended" : "does not run", node);
@@ -171,13 +171,12 @@ static void report_out_of_date(struct finder *finder, const char *service, int a
 	const struct cluster_state *cluster = &finder->query->cluster;
 	const char *node = cluster->node[awaited].name;
 	bool is_member = node_set_has(cluster_members(cluster), awaited);
-	char advice[PROBLEM_MAX];
-
-	snprintf(advice, sizeof(advice),
+	const char *advice = arena_printf(
 		"%s. If the disks of the peer in DRBD's own configuration (drbdadm dump) are lost, an Outdated replica can be promoted by force, without the last writes; only an Inconsistent one needs a backup. On the replica's host, this shows which it is.",
 		is_member
 			? "Repair that host's disk. Then attach it if DRBD is up there, or else clear the failures or end the standby"
 			: "Switch that host on");
+
 	set_advice(finder, advice, "drbdadm", "status", NULL);
 	report_problem(finder, PROBLEM_NOT_RUNNING, about_resource(service),
 		"does not run: it waits for %s%s, because the remaining replica is out of date",
@@ -197,12 +196,12 @@ static void report_not_running(struct finder *finder, const struct cluster_servi
 {
 	const struct cluster_service *mirror =
 		find_missing_mirror(&finder->query->cluster, service);
-	char words[160] = "";
+	const char *words = "";
 
 	if (find_unplaced_service(finder, service))
 		return;
 	if (mirror)
-		snprintf(words, sizeof(words), ": its DRBD resource '%.100s' is %s", mirror->name,
+		words = arena_printf(": its DRBD resource '%.100s' is %s", mirror->name,
 			mirror->wanted ? "not up" : "stopped");
 	if (!finder->query->cluster.quorate)
 		set_advice(finder, "It may run on the unreachable nodes.", NULL);
@@ -248,25 +247,18 @@ static void find_in_services(struct finder *finder)
  * Lists the services that would stop for the same reason as `first`: "g1, g2 and 3 more". A DRBD
  * resource below a service is left out.
  */
-static void list_affected(const struct cluster_query *query, const struct forecast *result,
-	const struct key_table *by_reason, int first, char *names, size_t size)
+static const char *list_affected(const struct cluster_query *query, const struct forecast *result,
+	const struct key_table *by_reason, int first)
 {
 	const struct cluster_state *cluster = &query->cluster;
-	int count = 0;
-	size_t used = 0;
+	struct words names = { 0 };
 
-	key_table_each (i, by_reason, result[first].reason, cluster->services) {
-		if (result[i].kind != FORECAST_ENDS || status_is_below(cluster, i) ||
-			strcmp(result[i].reason, result[first].reason) != 0)
-			continue;
-		if (count++ < NAMES_SHOWN && used < size)
-			used += (size_t)snprintf(names + used, size - used, "%s%.100s",
-				used ? ", " : "", cluster->service[i].name);
-	}
-	if (!count)
-		snprintf(names, size, "%.100s", cluster->service[first].name);
-	if (count > NAMES_SHOWN && used < size)
-		snprintf(names + used, size - used, " and %d more", count - NAMES_SHOWN);
+	key_table_each (i, by_reason, result[first].reason, cluster->services)
+		if (result[i].kind == FORECAST_ENDS && !cluster->service[i].is_below &&
+			strcmp(result[i].reason, result[first].reason) == 0)
+			words_add(&names, arena_printf("%.100s", cluster->service[i].name));
+	return names.count ? words_summarize(&names, NAMES_SHOWN)
+			   : arena_printf("%.100s", cluster->service[first].name);
 }
 
 /* True if this reason was already reported for an earlier service. */
@@ -349,7 +341,6 @@ static void find_in_forecast(struct finder *finder, const struct forecast_site *
 	const struct cluster_query *query = finder->query;
 	const struct forecast *result = site->result;
 	struct key_table *by_reason = key_table_new(query->cluster.services);
-	char names[PROBLEM_MAX / 2];
 
 	for (int i = 0; i < query->cluster.services; i++)
 		if (is_outage(query, site, i))
@@ -360,10 +351,10 @@ static void find_in_forecast(struct finder *finder, const struct forecast_site *
 	for (int i = 0; i < query->cluster.services; i++) {
 		if (!is_outage(query, site, i) || is_reported(result, by_reason, i))
 			continue;
-		list_affected(query, result, by_reason, i, names, sizeof(names));
 		advise_outage(finder, &query->cluster.service[i], &result[i]);
 		report_problem(finder, PROBLEM_FORECAST, about_failure(finder, site),
-			"if it failed now, %s would not run: %s", names, result[i].reason);
+			"if it failed now, %s would not run: %s",
+			list_affected(query, result, by_reason, i), result[i].reason);
 	}
 	key_table_free(by_reason);
 	find_memory_shortfalls(finder, site);

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/cleanup.h"
+#include "cli/arena.h"
 #include "cli/plain.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
@@ -36,11 +37,8 @@ struct view {
 /* A label's value; a name's control characters are shown as \xNN. */
 static void print_label(FILE *to, const char *name, const char *value)
 {
-	auto_free char *shown = malloc(4 * strlen(value) + 1);
-
 	fprintf(to, "%s=\"", name);
-	for (const char *at = shown ? plain_format(shown, 4 * strlen(value) + 1, value) : ""; *at;
-		at++) {
+	for (const char *at = plain_text(value); *at; at++) {
 		if (*at == '"' || *at == '\\')
 			fputc('\\', to);
 		fputc(*at, to);
@@ -566,18 +564,15 @@ void prometheus_print(
 	const struct cluster_query *query, const json_t *outage_log, long long now, FILE *to)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(families); i++) {
-		auto_free char *text = NULL;
-		size_t size = 0;
+		struct arena_text samples;
 		struct view view = { query, &query->cluster, outage_log, now, families[i].name,
-			open_memstream(&text, &size) };
+			arena_text_open(&samples) };
 
-		if (!view.to)
-			continue;
 		families[i].show(&view);
-		if (fclose(view.to) != 0 || !size)
+		if (!*arena_text_close(&samples))
 			continue;
 		print_head(i, to);
-		fputs(text, to);
+		fputs(samples.text, to);
 	}
 }
 

@@ -17,6 +17,8 @@
 #include "balancing/service_context.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cli/arena.h"
+#include "cli/words.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/history.h"
@@ -30,31 +32,21 @@
 
 static const char *const balancer_agent[] = { "ocf:relevo:balancer", NULL };
 
-/* "a, b and 3 more". A zeroed list is empty. */
-struct name_list {
-	char text[CELL];
-	int shown;
-};
-
-static void add_name(struct name_list *list, const char *name)
+/* "a, b and 3 more". A report may count more servers than it names. */
+static const char *finish_list(const struct words *names, int count)
 {
-	size_t used = strlen(list->text);
+	struct words shown = { 0 };
+	size_t used = 0;
 
-	if (list->shown == NAMES_SHOWN ||
-		used + strlen(name) + sizeof(",  and 100000000 more") > CELL)
-		return;
-	snprintf(list->text + used, CELL - used, "%s%s", used ? ", " : "", name);
-	list->shown++;
-}
-
-static const char *finish_list(struct name_list *list, int count)
-{
-	size_t used = strlen(list->text);
-
-	if (count > list->shown)
-		snprintf(list->text + used, CELL - used, "%s%d more", used ? " and " : "",
-			count - list->shown);
-	return list->text;
+	for (int i = 0; i < names->count && shown.count < NAMES_SHOWN; i++)
+		if (used + strlen(names->word[i]) + sizeof(",  and 100000000 more") <= CELL) {
+			words_add(&shown, names->word[i]);
+			used = strlen(words_join(&shown, ", "));
+		}
+	if (count <= shown.count)
+		return words_join(&shown, ", ");
+	return arena_printf(
+		"%s%s%d more", words_join(&shown, ", "), used ? " and " : "", count - shown.count);
 }
 
 static const struct cluster_service *find_service(
@@ -101,13 +93,10 @@ bool balanced_read_report(const struct cluster_query *query, const struct balanc
 /* A server is taken to be the VM of its name, which ":PORT" may follow. */
 static bool is_down_by_intent(const struct cluster_state *cluster, const char *server)
 {
-	const struct cluster_service *vm;
-	const xmlNode *primitive;
-	char id[BACKEND_NAME_MAX];
+	const char *id = arena_printf("%.*s", (int)strcspn(server, ":"), server);
+	const xmlNode *primitive = cib_find_primitive(cluster->cib, id);
+	const struct cluster_service *vm = find_service(cluster, id);
 
-	snprintf(id, sizeof(id), "%.*s", (int)strcspn(server, ":"), server);
-	primitive = cib_find_primitive(cluster->cib, id);
-	vm = find_service(cluster, id);
 	return vm && primitive && cib_kind(primitive) == KIND_GUEST &&
 	       (!vm->wanted || service_waits_for_host(cluster, vm));
 }
@@ -120,7 +109,7 @@ static const char *display_name(const struct balanced *one, const char *name)
 
 /* Lists the servers that are down but should not be, and returns their number. */
 static int list_failed(const struct cluster_state *cluster, const struct balanced *one,
-	const struct backend_report *report, struct name_list *ret)
+	const struct backend_report *report, struct words *ret)
 {
 	int count = report->count[BACKEND_DOWN];
 	char name[BACKEND_NAME_MAX];
@@ -129,7 +118,7 @@ static int list_failed(const struct cluster_state *cluster, const struct balance
 		if (is_down_by_intent(cluster, backend_server_name(name)))
 			count--;
 		else
-			add_name(ret, display_name(one, name));
+			words_add(ret, arena_printf("%s", display_name(one, name)));
 	}
 	return count;
 }
@@ -152,7 +141,7 @@ static bool has_usable_server(const struct balanced *one, const struct backend_r
 static bool is_worse(const struct cluster_state *cluster, const struct balanced *one,
 	const struct backend_report *report)
 {
-	struct name_list unused = { 0 };
+	struct words unused = { 0 };
 	int failed = list_failed(cluster, one, report, &unused);
 	int failed_before = list_failed(cluster, one, &one->report, &unused);
 
@@ -231,41 +220,37 @@ bool balanced_has_no_backend_up(const struct balanced *one)
 
 /* Output */
 
-void balanced_format_addresses(const struct balanced *one, char *cell)
+const char *balanced_format_addresses(const struct balanced *one)
 {
-	struct name_list list = { 0 };
+	struct words list = { 0 };
 
 	for (int i = 0; i < one->served.addresses; i++)
-		add_name(&list, cib_parameter(one->served.address[i], "ip"));
-	snprintf(cell, CELL, "%s", finish_list(&list, one->served.addresses));
+		words_add(&list, cib_parameter(one->served.address[i], "ip"));
+	return finish_list(&list, one->served.addresses);
 }
 
-void balanced_format_count(const struct balanced *one, char *cell)
+const char *balanced_format_count(const struct balanced *one)
 {
 	const int *count = one->report.count;
-	size_t used;
 
-	if (!balanced_is_known(one)) {
-		snprintf(cell, CELL, "%s", one->balancer ? "unknown" : "");
-		return;
-	}
-	used = (size_t)snprintf(
-		cell, CELL, "%d of %d", count[BACKEND_UP], backend_report_total(&one->report));
-	if (count[BACKEND_RESTING])
-		used += (size_t)snprintf(
-			cell + used, CELL - used, ", %d in maintenance", count[BACKEND_RESTING]);
-	if (count[BACKEND_UNCHECKED])
-		snprintf(cell + used, CELL - used, ", %d not checked", count[BACKEND_UNCHECKED]);
+	if (!balanced_is_known(one))
+		return one->balancer ? "unknown" : "";
+	return arena_printf("%d of %d%s%s", count[BACKEND_UP], backend_report_total(&one->report),
+		count[BACKEND_RESTING] ? arena_printf(", %d in maintenance", count[BACKEND_RESTING])
+				       : "",
+		count[BACKEND_UNCHECKED]
+			? arena_printf(", %d not checked", count[BACKEND_UNCHECKED])
+			: "");
 }
 
-void balanced_format_down(const struct balanced *one, char *cell)
+const char *balanced_format_down(const struct balanced *one)
 {
-	struct name_list names = { 0 };
+	struct words names = { 0 };
 	char name[BACKEND_NAME_MAX];
 
 	for (const char *list = one->report.down; backend_list_next(&list, name);)
-		add_name(&names, display_name(one, name));
-	snprintf(cell, CELL, "%s", finish_list(&names, one->report.count[BACKEND_DOWN]));
+		words_add(&names, arena_printf("%s", display_name(one, name)));
+	return finish_list(&names, one->report.count[BACKEND_DOWN]);
 }
 
 const char *backend_state_name(enum backend_state state)
@@ -333,16 +318,16 @@ static void find_failed_backends(struct finder *finder, const struct balanced *o
 	const struct cluster_state *cluster = &finder->query->cluster;
 	int total = backend_report_total(&one->report);
 	int own = count_own_if_all_down(one, &one->report);
-	struct name_list names = { 0 };
+	struct words names = { 0 };
 	int failed = list_failed(cluster, one, &one->report, &names);
-	char from[CELL] = "";
+	const char *from = "";
 
 	if (!one->is_served && !(failed > 0 && balanced_has_no_backend_up(one)))
 		return;
 	if (own >= 0 && total > one->report.count[BACKEND_DOWN])
 		total = own;
 	if (one->views_differ)
-		snprintf(from, sizeof(from), ", seen from %s", cluster->node[one->worst].name);
+		from = arena_printf(", seen from %s", cluster->node[one->worst].name);
 	if (balanced_has_no_backend_up(one) && total == 0) {
 		set_advice(finder, "Add a VM whose name matches the service's pattern.", NULL);
 		report_problem(finder, PROBLEM_BALANCER, about_resource(one->name),
@@ -368,16 +353,15 @@ static void find_failed_backends(struct finder *finder, const struct balanced *o
 static void find_unknown_backends(struct finder *finder, const struct balanced *one)
 {
 	node_set unknown = node_set_minus(one->nodes, one->known);
-	char nodes[CELL];
 
 	if (!one->is_served || !finder->query->backend_reports || !node_set_any(unknown))
 		return;
-	status_nodes(&finder->query->cluster, unknown, nodes, sizeof(nodes));
 	set_advice(finder,
 		"The balancer's monitor reports them within a minute, unless the cluster does not manage the balancer there, or that node has an older release of relevo.",
 		NULL);
 	report_problem(finder, PROBLEM_BALANCER, about_resource_on(one->name, unknown),
-		"the state of its backends is unknown on %s", nodes);
+		"the state of its backends is unknown on %s",
+		status_node_list(&finder->query->cluster, unknown));
 }
 
 /* relevo serve spells a name with other than ASCII characters differently for HAProxy. */
@@ -392,9 +376,8 @@ static bool is_ascii(const char *name)
 static bool report_missing_backends(struct finder *finder, const struct balanced *one, int node)
 {
 	const struct cluster_state *cluster = &finder->query->cluster;
-	struct name_list names = { 0 };
+	struct words names = { 0 };
 	struct backend_report report;
-	int count = 0;
 
 	if (!balanced_read_report(finder->query, one, node, &report))
 		return false;
@@ -405,16 +388,15 @@ static bool report_missing_backends(struct finder *finder, const struct balanced
 			!backends_select(served_setting(&one->served, "to"), id) ||
 			!backend_report_lacks(&report, id))
 			continue;
-		add_name(&names, id);
-		count++;
+		words_add(&names, id);
 	}
-	if (!count)
+	if (!names.count)
 		return false;
 	set_advice(finder, "This writes its file again, and reloads its balancers.", "relevo",
 		"serve", one->name, NULL);
 	report_problem(finder, PROBLEM_BALANCER, about_resource_on(one->name, node_set_of(node)),
 		"its balancer on %s is out of date, and lacks %s: run relevo serve %s",
-		cluster->node[node].name, finish_list(&names, count), one->name);
+		cluster->node[node].name, finish_list(&names, names.count), one->name);
 	return true;
 }
 

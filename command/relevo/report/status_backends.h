@@ -42,10 +42,10 @@ bool balanced_is_known(const struct balanced *one);
 /* True if the balancer runs, and some node can pass a request to no backend. */
 bool balanced_has_no_backend_up(const struct balanced *one);
 
-/* Texts for cells of CELL bytes, or "": "192.0.2.100"; "23 of 24" or "unknown"; "w11, w12". */
-void balanced_format_addresses(const struct balanced *one, char *cell);
-void balanced_format_count(const struct balanced *one, char *cell);
-void balanced_format_down(const struct balanced *one, char *cell);
+/* Texts in the arena, or "": "192.0.2.100"; "23 of 24" or "unknown"; "w11, w12". */
+const char *balanced_format_addresses(const struct balanced *one);
+const char *balanced_format_count(const struct balanced *one);
+const char *balanced_format_down(const struct balanced *one);
 
 /* "up", "down", "maintenance" or "unchecked". */
 const char *backend_state_name(enum backend_state state);

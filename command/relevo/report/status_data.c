@@ -6,25 +6,18 @@
 #include <stdio.h>
 
 #include "cib/cib.h"
-#include "cli/format.h"
+#include "cli/arena.h"
 #include "cluster/cluster_state.h"
 #include "cluster/data_records.h"
 #include "report/status_format.h"
 
-#define TIME_TEXT_MAX 80
-
-static const char *describe_time(long long time, long long now, char ret[TIME_TEXT_MAX])
+static const char *describe_time(long long time, long long now)
 {
-	char age[64];
-
-	if (record_is_in_future(time, now))
-		return "dated in the future";
-	snprintf(ret, TIME_TEXT_MAX, "%s ago", format_age(now - time, age, sizeof(age)));
-	return ret;
+	return record_is_in_future(time, now) ? "dated in the future"
+					      : arena_printf("%s ago", status_age(now - time));
 }
 
-/* The shortest limit of the service's VMs, or 0. */
-static long find_max_age(const struct cluster_service *service)
+long status_backup_limit(const struct cluster_service *service)
 {
 	long shortest = 0;
 
@@ -37,41 +30,34 @@ static long find_max_age(const struct cluster_service *service)
 	return shortest;
 }
 
-bool status_last_backup(const struct cluster_service *service, long long now, char *cell)
+bool status_last_backup(const struct cluster_service *service, long long now, const char **ret_text)
 {
 	long long time = backup_record_read(service->resource);
+	long limit = status_backup_limit(service);
 	const char *text = time == 0 ? "never" : "";
-	long limit = find_max_age(service);
-	char age[64], when[TIME_TEXT_MAX];
 
 	if (time > 0)
-		text = describe_time(time, now, when);
-	if (limit)
-		snprintf(cell, CELL, "%s (limit %s)", text, format_age(limit, age, sizeof(age)));
-	else
-		snprintf(cell, CELL, "%s", text);
+		text = describe_time(time, now);
+	*ret_text = limit ? arena_printf("%s (limit %s)", text, status_age(limit)) : text;
 	return time > 0 || limit;
 }
 
 bool status_last_verification(const struct cluster_state *cluster,
-	const struct cluster_service *service, long long now, char *cell)
+	const struct cluster_service *service, long long now, const char **ret_text)
 {
 	struct verify_record record = verify_record_of_service(cluster, service);
-	char when[TIME_TEXT_MAX];
 
 	if (record.result != VERIFY_NEVER)
-		snprintf(cell, CELL, "%s, %s", verify_result_name(record.result),
-			describe_time(record.time, now, when));
+		*ret_text = arena_printf("%s, %s", verify_result_name(record.result),
+			describe_time(record.time, now));
 	else
-		snprintf(cell, CELL, "%s", service->mirrors ? "never" : "");
+		*ret_text = service->mirrors ? "never" : "";
 	return record.result != VERIFY_NEVER;
 }
 
-bool status_snapshot(const struct cluster_service *service, long long now, char *cell)
+const char *status_snapshot(const struct cluster_service *service, long long now)
 {
 	long long time = snapshot_record_read(service->resource).time;
-	char when[TIME_TEXT_MAX];
 
-	snprintf(cell, CELL, "%s", time ? describe_time(time, now, when) : "");
-	return time;
+	return time ? describe_time(time, now) : "";
 }

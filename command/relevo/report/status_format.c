@@ -9,6 +9,8 @@
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/log.h"
+#include "cli/arena.h"
+#include "cli/format.h"
 #include "cli/plain.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
@@ -37,6 +39,19 @@ void status_nodes(const struct cluster_state *cluster, node_set set, char *text,
 		used += (size_t)snprintf(text + used, size - used, "%s%s", used ? ", " : "", name);
 		left--;
 	}
+}
+
+const char *status_node_list(const struct cluster_state *cluster, node_set set)
+{
+	char *text = arena_alloc(CELL);
+
+	status_nodes(cluster, set, text, CELL);
+	return text;
+}
+
+const char *status_age(long long seconds)
+{
+	return format_age(seconds, arena_alloc(64), 64);
 }
 
 bool status_is_pool(const struct cluster_state *cluster)
@@ -68,13 +83,13 @@ void status_order_nodes(const struct cluster_state *cluster, int ret[CLUSTER_NOD
 		qsort_r(ret, (size_t)cluster->nodes, sizeof(*ret), compare_nodes, (void *)cluster);
 }
 
-bool status_mirror(
-	const struct cluster_state *cluster, const struct cluster_service *service, char *cell)
+bool status_mirror(const struct cluster_state *cluster, const struct cluster_service *service,
+	const char **ret_text)
 {
 	bool alone = false;
 	int fewest = CLUSTER_NODES_MAX;
 
-	*cell = '\0';
+	*ret_text = "";
 	for (int i = 0; i < service->mirrors; i++) {
 		int mirror = service->mirror[i];
 		const struct cluster_service *own =
@@ -84,11 +99,11 @@ bool status_mirror(
 		int copies = 0;
 
 		if (mirror_has_split_brain(cluster, mirror)) {
-			snprintf(cell, CELL, "SPLIT BRAIN");
+			*ret_text = "SPLIT BRAIN";
 			return false;
 		}
 		if (resync) {
-			snprintf(cell, CELL, "%.*s", (int)strcspn(resync, " "), resync);
+			*ret_text = arena_printf("%.*s", (int)strcspn(resync, " "), resync);
 			return false;
 		}
 		for (int node = 0; node < cluster->nodes; node++) {
@@ -102,8 +117,8 @@ bool status_mirror(
 			alone |=
 				blocks && node == only; /* it has lost its peers, but is UpToDate */
 			if (blocks && node != only) {
-				snprintf(cell, CELL, "NOT ready on %.128s",
-					cluster->node[node].name);
+				*ret_text = arena_printf(
+					"NOT ready on %.128s", cluster->node[node].name);
 				return false;
 			}
 		}
@@ -112,45 +127,45 @@ bool status_mirror(
 	if (!service->mirrors)
 		return true;
 	if (fewest > 1 && !alone) {
-		snprintf(cell, CELL, "UpToDate");
+		*ret_text = "UpToDate";
 		return true;
 	}
-	snprintf(cell, CELL, "%s", fewest ? "ONE REPLICA" : "NOT UP");
+	*ret_text = fewest ? "ONE REPLICA" : "NOT UP";
 	return false;
 }
 
-void status_place(
-	const struct cluster_state *cluster, const struct cluster_service *service, char *cell)
+static const char *explain_absence(
+	const struct cluster_state *cluster, const struct cluster_service *service)
 {
-	status_nodes(cluster, service->on, cell, CELL / 2); /* the rest is for remarks */
-	if (service->lost)
-		strncat(cell, " (lost)", CELL - strlen(cell) - 1);
+	if (!service->wanted)
+		return "(stopped)";
+	if (service_waits_for_host(cluster, service))
+		return arena_printf("(waits for %.128s)", service->local_host);
+	if (service->away)
+		return "(no ticket)";
+	return node_set_any(service->copies) ? "IN PART" : "NOWHERE";
+}
+
+const char *status_place(const struct cluster_state *cluster, const struct cluster_service *service)
+{
+	char nodes[CELL / 2]; /* the rest is for remarks */
+	const char *text;
+
+	if (!node_set_any(service->on))
+		return explain_absence(cluster, service);
+	status_nodes(cluster, service->on, nodes, sizeof(nodes));
+	text = arena_printf("%s%s", nodes, service->lost ? " (lost)" : "");
 	for (int i = 0; i < cluster->nodes; i++) {
 		long left = service_open_connections(cluster, service, i);
-		size_t used = strlen(cell);
 
 		if (!service->lost && node_set_has(service->on, i) &&
 			cluster->node[i].state == NODE_LOST)
-			snprintf(cell + used, CELL - used, " (%.64s is lost)",
-				cluster->node[i].name);
+			text = arena_printf("%s (%.64s is lost)", text, cluster->node[i].name);
 		else if (left > 0)
-			snprintf(cell + used, CELL - used, " (%ld connection%s still on %.64s)",
-				left, left == 1 ? "" : "s", cluster->node[i].name);
+			text = arena_printf("%s (%ld connection%s still on %.64s)", text, left,
+				left == 1 ? "" : "s", cluster->node[i].name);
 	}
-	if (!node_set_any(service->on) && service->wanted &&
-		service_waits_for_host(cluster, service))
-		snprintf(cell, CELL, "(waits for %.128s)", service->local_host);
-	else if (!node_set_any(service->on))
-		snprintf(cell, CELL, "%s",
-			!service->wanted                ? "(stopped)"
-			: service->away                 ? "(no ticket)"
-			: node_set_any(service->copies) ? "IN PART"
-							: "NOWHERE");
-}
-
-bool status_is_below(const struct cluster_state *cluster, int service)
-{
-	return cluster->service[service].is_below;
+	return text;
 }
 
 bool status_site_loss_needs_person(const struct cluster_query *query)
@@ -158,7 +173,7 @@ bool status_site_loss_needs_person(const struct cluster_query *query)
 	for (int i = 0; i < query->sites; i++)
 		for (int j = 0; j < query->cluster.services; j++)
 			if (query->site[i].result[j].kind == FORECAST_MOVES &&
-				!status_is_below(&query->cluster, j) &&
+				!query->cluster.service[j].is_below &&
 				forecast_needs_person(&query->site[i], FAILURE_SITE))
 				return true;
 	return false;

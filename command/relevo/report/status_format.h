@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* The texts that `relevo status` and the dashboard share. A cell has CELL bytes. */
+/* The texts that `relevo status` and the dashboard share. They are in the arena. */
 #ifndef RELEVO_STATUS_FORMAT_H
 #define RELEVO_STATUS_FORMAT_H
 
@@ -11,10 +11,16 @@
 #include "cluster/cluster_state.h"
 #include "cluster/resource_status.h"
 
-#define CELL 512
+#define CELL 512 /* the most bytes that a cell of a table takes */
 
 /* "a, b"; or "a, b and 7 more" if not all fit. */
 void status_nodes(const struct cluster_state *cluster, node_set set, char *text, size_t size);
+
+/* The same for the size of a cell. */
+const char *status_node_list(const struct cluster_state *cluster, node_set set);
+
+/* A duration, such as "3 d 4 h". */
+const char *status_age(long long seconds);
 
 /* True for more hosts than a pair and its quorum node. They are shown by zone, site and host. */
 bool status_is_pool(const struct cluster_state *cluster);
@@ -23,18 +29,15 @@ bool status_is_pool(const struct cluster_state *cluster);
 void status_order_nodes(const struct cluster_state *cluster, int ret[CLUSTER_NODES_MAX]);
 
 /* Where a service runs, or why it does not. */
-void status_place(
-	const struct cluster_state *cluster, const struct cluster_service *service, char *cell);
+const char *status_place(
+	const struct cluster_state *cluster, const struct cluster_service *service);
 
 /*
  * Describes the DRBD resources below a service in a word or two; "" if it has none. Returns false
  * if they lack redundancy.
  */
-bool status_mirror(
-	const struct cluster_state *cluster, const struct cluster_service *service, char *cell);
-
-/* True for a DRBD resource that is shown as part of the service that uses it. */
-bool status_is_below(const struct cluster_state *cluster, int service);
+bool status_mirror(const struct cluster_state *cluster, const struct cluster_service *service,
+	const char **ret_text);
 
 /* True if some service would not fail over after the loss of its site and its fence devices. */
 bool status_site_loss_needs_person(const struct cluster_query *query);

@@ -21,6 +21,7 @@
 #include "report/outage_log.h"
 #include "report/problems.h"
 #include "report/status_backends.h"
+#include "report/status_data.h"
 #include "report/status_operations.h"
 #include "report/status_relocations.h"
 
@@ -181,20 +182,6 @@ static json_t *open_connections_json(
 	return nodes;
 }
 
-/* The shortest maximum age of the backups of a service's VMs, or null. */
-static json_t *backup_limit_json(const struct cluster_service *service)
-{
-	long shortest = 0;
-
-	cib_each_part (part, service->resource) {
-		long limit = cib_kind(part) == KIND_GUEST ? backup_max_age(part) : 0;
-
-		if (limit > 0 && (!shortest || limit < shortest))
-			shortest = limit;
-	}
-	return number(shortest, shortest > 0);
-}
-
 static json_t *services_json(
 	const struct cluster_query *query, const json_t *outage_log, long long now)
 {
@@ -204,6 +191,7 @@ static json_t *services_json(
 	for (int i = 0; i < cluster->services; i++) {
 		const struct cluster_service *one = &cluster->service[i];
 		long long backup = backup_record_read(one->resource);
+		long limit = status_backup_limit(one);
 		long long snapshot = snapshot_record_read(one->resource).time;
 		struct replica_wait wait = service_replica_wait(cluster, one);
 
@@ -223,7 +211,7 @@ static json_t *services_json(
 				outage_log_months(outage_log, one->name, now), "ticket",
 				one->ticket, "home", one->home, "last_backup",
 				number(backup, backup > 0), "backup_max_age_seconds",
-				backup_limit_json(one), "memory_mib",
+				number(limit, limit > 0), "memory_mib",
 				number(one->memory, one->memory > 0)));
 		json_object_update_new(json_array_get(services, (size_t)i),
 			json_pack("{s:o, s:s?, s:b, s:s?}", "snapshot",

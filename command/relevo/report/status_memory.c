@@ -7,14 +7,15 @@
 #include <string.h>
 
 #include "base/xml.h"
+#include "cli/arena.h"
 #include "cli/format.h"
+#include "cli/words.h"
 #include "cluster/allow_list.h"
 #include "cluster/constraints.h"
 #include "cluster/memory_use.h"
 #include "report/status_format.h"
 
 #define NAMES_SHOWN 6
-#define HINT_MAX    192
 
 static const char remedy[] =
 	"Stop or shrink a VM, add a host, or correct a host's figure with relevo join --host-memory. This shows the figures.";
@@ -22,50 +23,28 @@ static const char remedy[] =
 enum shortage { SHORTAGE_NO_ROOM, SHORTAGE_DISPLACED, SHORTAGE_OVERCOMMITS };
 
 struct affected {
-	char names[PROBLEM_MAX / 2];
-	int count;
+	struct words names;
 	node_set targets;
 	long long missing;
 };
 
-static void add_name(struct affected *all, const char *name)
-{
-	size_t used = strlen(all->names);
-
-	if (all->count++ < NAMES_SHOWN)
-		snprintf(all->names + used, sizeof(all->names) - used, "%s%.64s", used ? ", " : "",
-			name);
-}
-
-static void end_names(struct affected *all)
-{
-	size_t used = strlen(all->names);
-
-	if (all->count > NAMES_SHOWN)
-		snprintf(all->names + used, sizeof(all->names) - used, " and %d more",
-			all->count - NAMES_SHOWN);
-}
-
-static void format_rounded(char ret[MEMORY_TEXT_MAX], long long mib)
+static const char *format_rounded(long long mib)
 {
 	char size[24];
 
-	snprintf(ret, MEMORY_TEXT_MAX, "%s%s", mib < 0 ? "-" : "",
-		mib ? format_bytes(size, llabs(mib) << 20) : "0");
+	return arena_printf(
+		"%s%s", mib < 0 ? "-" : "", mib ? format_bytes(size, llabs(mib) << 20) : "0");
 }
 
-bool status_node_memory(const struct cluster_state *cluster, int node,
-	char ret_used[MEMORY_TEXT_MAX], char ret_free[MEMORY_TEXT_MAX])
+bool status_node_memory(
+	const struct cluster_state *cluster, int node, const char **ret_used, const char **ret_free)
 {
+	bool is_known = memory_is_known(cluster, node);
+
 	if (cluster->node[node].memory < 0)
 		return false;
-	if (!memory_is_known(cluster, node)) {
-		snprintf(ret_used, MEMORY_TEXT_MAX, "?");
-		snprintf(ret_free, MEMORY_TEXT_MAX, "?");
-		return true;
-	}
-	format_rounded(ret_used, memory_used(cluster, NULL, node));
-	format_rounded(ret_free, memory_free(cluster, NULL, node));
+	*ret_used = is_known ? format_rounded(memory_used(cluster, NULL, node)) : "?";
+	*ret_free = is_known ? format_rounded(memory_free(cluster, NULL, node)) : "?";
 	return true;
 }
 
@@ -76,7 +55,7 @@ static void advise_memory(struct finder *finder)
 
 /* If a host has room for the service and is missing from its allow list, advises adding it. */
 static bool advise_join(struct finder *finder, const struct cluster_service *service,
-	const struct forecast_site *lost, char ret_hint[HINT_MAX])
+	const struct forecast_site *lost, const char **ret_hint)
 {
 	const struct cluster_state *cluster = &finder->query->cluster;
 
@@ -91,8 +70,8 @@ static bool advise_join(struct finder *finder, const struct cluster_service *ser
 			continue;
 		set_advice(finder, "A host with room is not in the VM's allow list. This adds it.",
 			"relevo", "join", host, NULL);
-		snprintf(ret_hint, HINT_MAX, " (relevo join %.64s lets %.64s run there)", host,
-			service->name);
+		*ret_hint = arena_printf(
+			" (relevo join %.64s lets %.64s run there)", host, service->name);
 		return true;
 	}
 	return false;
@@ -126,8 +105,7 @@ static bool has_host_with_figure(
 void find_uncounted_guests(struct finder *finder)
 {
 	const struct cluster_state *cluster = &finder->query->cluster;
-	struct affected all = { 0 };
-	const char *first = NULL;
+	struct words names = { 0 };
 
 	for (int i = 0; i < cluster->services; i++) {
 		const struct cluster_service *service = &cluster->service[i];
@@ -137,26 +115,24 @@ void find_uncounted_guests(struct finder *finder)
 		if (!vm || !node_set_any(service->on) || service->starting ||
 			!has_host_with_figure(cluster, service))
 			continue;
-		add_name(&all, xml_get(vm, "id"));
-		if (!first)
-			first = xml_get(vm, "id");
+		words_add(&names, xml_get(vm, "id"));
 	}
-	if (!first)
+	if (!names.count)
 		return;
-	end_names(&all);
 	set_advice(finder,
 		"Give each of these VMs its memory in MiB, or 0 if it is not to count. This does it for the first one, with the number in place of MIB.",
-		"crm_resource", "--resource", first, "--utilization", "--set-parameter",
+		"crm_resource", "--resource", names.word[0], "--utilization", "--set-parameter",
 		"host_memory", "--parameter-value", "MIB", NULL);
 	report_problem(finder, PROBLEM_MEMORY, about_cluster(),
 		"the memory of %s is not known (utilization host_memory), so N+1 may not hold",
-		all.names);
+		words_summarize(&names, NAMES_SHOWN));
 }
 
 bool find_unplaced_service(struct finder *finder, const struct cluster_service *service)
 {
 	const struct cluster_state *cluster = &finder->query->cluster;
-	char size[24], hint[HINT_MAX] = "";
+	char size[24];
+	const char *hint = "";
 	long long missing;
 
 	if (!cluster->quorate || !memory_is_enforced(cluster->cib))
@@ -165,7 +141,7 @@ bool find_unplaced_service(struct finder *finder, const struct cluster_service *
 		cluster, NULL, service, memory_candidates(cluster, service, (node_set){ 0 }));
 	if (!missing)
 		return false;
-	if (!advise_join(finder, service, NULL, hint))
+	if (!advise_join(finder, service, NULL, &hint))
 		advise_memory(finder);
 	report_problem(finder, PROBLEM_NOT_RUNNING, about_resource(service->name),
 		"does not run: no host has room for it, %s of memory is missing%s",
@@ -194,7 +170,7 @@ static struct affected list_shortage(
 
 		if (one->cause != CAUSE_MEMORY || classify(one) != shortage)
 			continue;
-		add_name(&all, cluster->service[i].name);
+		words_add(&all.names, cluster->service[i].name);
 		if (shortage != SHORTAGE_OVERCOMMITS) {
 			all.missing += memory;
 			gap = memory - one->missing > gap ? memory - one->missing : gap;
@@ -204,7 +180,6 @@ static struct affected list_shortage(
 		}
 	}
 	all.missing -= gap;
-	end_names(&all);
 	return all;
 }
 
@@ -214,29 +189,30 @@ void find_memory_shortfalls(struct finder *finder, const struct forecast_site *s
 
 	for (enum shortage shortage = 0; shortage <= SHORTAGE_OVERCOMMITS; shortage++) {
 		struct affected all = list_shortage(cluster, site->result, shortage);
-		char size[24], targets[CELL / 2], hint[HINT_MAX] = "";
+		char size[24], targets[CELL / 2];
+		const char *names = words_summarize(&all.names, NAMES_SHOWN), *hint = "";
 
-		if (!all.count)
+		if (!all.names.count)
 			continue;
 		advise_memory(finder);
 		for (int i = 0; i < cluster->services && shortage == SHORTAGE_NO_ROOM; i++)
 			if (site->result[i].cause == CAUSE_MEMORY &&
 				classify(&site->result[i]) == shortage &&
-				advise_join(finder, &cluster->service[i], site, hint))
+				advise_join(finder, &cluster->service[i], site, &hint))
 				break;
 		memory_format(size, all.missing);
 		status_nodes(cluster, all.targets, targets, sizeof(targets));
 		if (shortage == SHORTAGE_NO_ROOM)
 			report_problem(finder, PROBLEM_MEMORY, about_failure(finder, site),
 				"if it failed now, %s would not fit: %s of memory is missing%s",
-				all.names, size, hint);
+				names, size, hint);
 		else if (shortage == SHORTAGE_DISPLACED)
 			report_problem(finder, PROBLEM_MEMORY, about_failure(finder, site),
 				"if it failed now, %s would be stopped to make room for another VM: %s of memory is missing",
-				all.names, size);
+				names, size);
 		else
 			report_problem(finder, PROBLEM_MEMORY, about_failure(finder, site),
 				"if it failed now, %s would start, but overcommit %s: %s of memory is missing",
-				all.names, targets, size);
+				names, targets, size);
 	}
 }

@@ -9,12 +9,10 @@
 #include "cluster/forecast.h"
 #include "health/problem.h"
 
-#define MEMORY_TEXT_MAX 32
-
 /* A node's used and free memory, rounded, such as "-2 GiB", or "?" if one of its VMs has no figure.
  * False if the node has none. */
-bool status_node_memory(const struct cluster_state *cluster, int node,
-	char ret_used[MEMORY_TEXT_MAX], char ret_free[MEMORY_TEXT_MAX]);
+bool status_node_memory(const struct cluster_state *cluster, int node, const char **ret_used,
+	const char **ret_free);
 
 /* Reports a node whose VMs need more memory than it has. */
 void find_overcommitted_node(struct finder *finder, int node);

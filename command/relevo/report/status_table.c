@@ -5,15 +5,13 @@
 #include <jansson.h>
 #include <stdbool.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
-#include "base/cleanup.h"
 #include "base/log.h"
 #include "base/state.h"
 #include "cib/fence_devices.h"
-#include "cli/format.h"
+#include "cli/arena.h"
 #include "cli/plain.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
@@ -40,32 +38,47 @@
 
 #define COLUMNS 8
 
-typedef char row[COLUMNS][CELL];
+/* A cell is NULL or "" if it is empty. */
+struct row {
+	const char *cell[COLUMNS];
+};
+
+struct table {
+	struct row *row; /* the first is the heading */
+	int rows;
+};
+
+static void add_row(struct table *table, struct row row)
+{
+	for (int i = 0; i < COLUMNS; i++)
+		row.cell[i] = row.cell[i] ? arena_printf("%.*s", CELL - 1, row.cell[i]) : "";
+	arena_append(table->row, table->rows, row);
+}
 
 /* Prints the rows below one another; an empty column is left out. */
-static void print_table(row *rows, int count, FILE *to)
+static void print_table(const struct table *table, FILE *to)
 {
 	int width[COLUMNS] = { 0 };
 
 	for (int column = 0; column < COLUMNS; column++) {
-		for (int i = 1; i < count; i++)
-			if (plain_width(rows[i][column]) > width[column])
-				width[column] = plain_width(rows[i][column]);
-		if (width[column] && plain_width(rows[0][column]) > width[column])
-			width[column] = plain_width(rows[0][column]);
+		for (int i = 1; i < table->rows; i++)
+			if (plain_width(table->row[i].cell[column]) > width[column])
+				width[column] = plain_width(table->row[i].cell[column]);
+		if (width[column] && plain_width(table->row[0].cell[column]) > width[column])
+			width[column] = plain_width(table->row[0].cell[column]);
 	}
-	for (int i = 0; i < count; i++) {
+	for (int i = 0; i < table->rows; i++) {
 		int blanks = 0;
 
 		for (int column = 0; column < COLUMNS; column++) {
 			if (!width[column])
 				continue;
-			if (*rows[i][column]) {
+			if (*table->row[i].cell[column]) {
 				fprintf(to, "%*s", blanks, "");
-				plain_print(to, rows[i][column]);
+				plain_print(to, table->row[i].cell[column]);
 				blanks = 0;
 			}
-			blanks += width[column] - plain_width(rows[i][column]) + 2;
+			blanks += width[column] - plain_width(table->row[i].cell[column]) + 2;
 		}
 		fputc('\n', to);
 	}
@@ -73,35 +86,27 @@ static void print_table(row *rows, int count, FILE *to)
 
 static void show_nodes(const struct cluster_state *cluster, long long now, FILE *to)
 {
-	static const row heading = { "NODE", "ZONE", "SITE", "STATE", "MEMORY USED", "FREE",
-		"FENCED" };
-	auto_free row *rows = calloc((size_t)cluster->nodes + 1, sizeof(*rows));
+	struct table table = { 0 };
 	int order[CLUSTER_NODES_MAX];
-	char age[64];
 
-	if (!rows)
-		abort();
-	memcpy(rows[0], heading, sizeof(heading));
+	add_row(&table, (struct row){ { "NODE", "ZONE", "SITE", "STATE", "MEMORY USED", "FREE",
+				"FENCED" } });
 	status_order_nodes(cluster, order);
 	for (int i = 0; i < cluster->nodes; i++) {
 		const struct cluster_node *node = &cluster->node[order[i]];
-		row *cells = &rows[i + 1];
+		bool is_idle = node->state == NODE_ONLINE && !node->runs && !node->is_spare;
+		struct row row = { { node->name, node->zone } };
 
-		snprintf((*cells)[0], CELL, "%s", node->name);
-		snprintf((*cells)[1], CELL, "%s", node->zone);
 		if (strcmp(node->name, node->site) != 0)
-			snprintf((*cells)[2], CELL, "%s", node->site);
-		snprintf((*cells)[3], CELL, "%s%s%s", node_state_name(node->state),
-			node->is_spare ? ", spare" : "",
-			node->state == NODE_ONLINE && !node->runs && !node->is_spare
-				? ", runs nothing"
-				: "");
-		status_node_memory(cluster, order[i], (*cells)[4], (*cells)[5]);
+			row.cell[2] = node->site;
+		row.cell[3] = arena_printf("%s%s%s", node_state_name(node->state),
+			node->is_spare ? ", spare" : "", is_idle ? ", runs nothing" : "");
+		status_node_memory(cluster, order[i], &row.cell[4], &row.cell[5]);
 		if (node->fenced)
-			snprintf((*cells)[6], CELL, "%s ago",
-				format_age(now - node->fenced, age, sizeof(age)));
+			row.cell[6] = arena_printf("%s ago", status_age(now - node->fenced));
+		add_row(&table, row);
 	}
-	print_table(rows, cluster->nodes + 1, to);
+	print_table(&table, to);
 }
 
 /* The forecast for such a failure where the service runs: the worst, if it runs on several nodes.
@@ -123,8 +128,8 @@ static const struct forecast_site *find_worst(
 	return worst;
 }
 
-static void show_forecast(
-	const struct cluster_query *query, int service, enum failure failure, char *cell)
+static const char *describe_forecast(
+	const struct cluster_query *query, int service, enum failure failure)
 {
 	const struct forecast_site *site = find_worst(query, service, failure);
 	const struct forecast *one = site ? &site->result[service] : NULL;
@@ -134,68 +139,56 @@ static void show_forecast(
 	case FORECAST_NONE:
 		break;
 	case FORECAST_LEAVES:
-		snprintf(cell, CELL, "goes with %.200s", one->reason);
-		break;
+		return arena_printf("goes with %.200s", one->reason);
 	case FORECAST_ENDS:
 		if (one->cause == CAUSE_MEMORY)
-			snprintf(cell, CELL, "would NOT fit, by %s",
-				memory_format(size, one->missing));
-		else if (one->cause == CAUSE_SITE)
-			snprintf(cell, CELL, "stops with its site");
-		else if (one->cause == CAUSE_LOCAL)
-			snprintf(cell, CELL, "stops (no failover)");
-		else
-			snprintf(cell, CELL, "would NOT start");
-		break;
+			return arena_printf(
+				"would NOT fit, by %s", memory_format(size, one->missing));
+		if (one->cause == CAUSE_SITE)
+			return "stops with its site";
+		return one->cause == CAUSE_LOCAL ? "stops (no failover)" : "would NOT start";
 	case FORECAST_STAYS:
-		snprintf(cell, CELL, "keeps running");
-		break;
+		return "keeps running";
 	case FORECAST_MOVES:
-		status_nodes(&query->cluster, one->on, nodes, sizeof(nodes));
 		if (forecast_needs_person(site, failure))
-			snprintf(cell, CELL, "manual failover");
-		else
-			snprintf(cell, CELL, "moves to %s in %ld%s s%s", nodes,
-				forecast_downtime(site, service, failure) / 1000 + 1,
-				one->ms < 0 ? "+" : "",
-				one->cause == CAUSE_MEMORY ? ", OVERCOMMITS" : "");
-		break;
+			return "manual failover";
+		status_nodes(&query->cluster, one->on, nodes, sizeof(nodes));
+		return arena_printf("moves to %s in %ld%s s%s", nodes,
+			forecast_downtime(site, service, failure) / 1000 + 1,
+			one->ms < 0 ? "+" : "", one->cause == CAUSE_MEMORY ? ", OVERCOMMITS" : "");
 	}
+	return "";
 }
 
-static void fill_service_row(
-	const struct cluster_query *query, int number, long long now, row *cells)
+static struct row describe_service(const struct cluster_query *query, int number, long long now)
 {
 	const struct cluster_state *cluster = &query->cluster;
 	const struct cluster_service *service = &cluster->service[number];
+	struct row row = { { service->name, service_kind_name(service) } };
 
-	snprintf((*cells)[0], CELL, "%s", service->name);
-	snprintf((*cells)[1], CELL, "%s", service_kind_name(service));
 	if (node_set_any(service->on) && !service->clone)
-		snprintf((*cells)[2], CELL, "%s", cluster->node[node_set_first(service->on)].zone);
-	status_place(cluster, service, (*cells)[3]);
+		row.cell[2] = cluster->node[node_set_first(service->on)].zone;
+	row.cell[3] = status_place(cluster, service);
 	if (service->starting)
-		snprintf((*cells)[4], CELL, "starting");
+		row.cell[4] = "starting";
 	else if (service->since && node_set_any(service->on))
-		format_age(now - service->since, (*cells)[4], CELL);
-	status_mirror(cluster, service, (*cells)[5]);
-	show_forecast(query, number, FAILURE_HOST, (*cells)[6]);
-	show_forecast(query, number, FAILURE_SITE, (*cells)[7]);
+		row.cell[4] = status_age(now - service->since);
+	status_mirror(cluster, service, &row.cell[5]);
+	row.cell[6] = describe_forecast(query, number, FAILURE_HOST);
+	row.cell[7] = describe_forecast(query, number, FAILURE_SITE);
+	return row;
 }
 
 /* In a pool the services are listed by host. Clones, and what does not run, come last. */
 static void show_services(const struct cluster_query *query, long long now, FILE *to)
 {
-	static const row heading = { "SERVICE", "WHAT", "ZONE", "RUNS ON", "FOR", "DRBD",
-		"IF ITS HOST FAILS", "IF ITS SITE IS LOST" };
 	const struct cluster_state *cluster = &query->cluster;
-	auto_free row *rows = calloc((size_t)cluster->services + 1, sizeof(*rows));
+	struct table table = { 0 };
 	int groups = status_is_pool(cluster) ? cluster->nodes : 0;
-	int order[CLUSTER_NODES_MAX + 1], count = 1;
+	int order[CLUSTER_NODES_MAX + 1];
 
-	if (!rows)
-		abort();
-	memcpy(rows[0], heading, sizeof(heading));
+	add_row(&table, (struct row){ { "SERVICE", "WHAT", "ZONE", "RUNS ON", "FOR", "DRBD",
+				"IF ITS HOST FAILS", "IF ITS SITE IS LOST" } });
 	status_order_nodes(cluster, order);
 	order[groups] = -1;
 	for (int group = 0; group <= groups; group++)
@@ -203,78 +196,59 @@ static void show_services(const struct cluster_query *query, long long now, FILE
 			const struct cluster_service *service = &cluster->service[i];
 			int host = groups && !service->clone ? node_set_first(service->on) : -1;
 
-			if (host == order[group] && !status_is_below(cluster, i))
-				fill_service_row(query, i, now, &rows[count++]);
+			if (host == order[group] && !cluster->service[i].is_below)
+				add_row(&table, describe_service(query, i, now));
 		}
-	print_table(rows, count, to);
+	print_table(&table, to);
 }
 
 /* A CIB file has no reports, so a row for a balancer alone would say nothing then. */
 static void show_balanced(const struct cluster_query *query, FILE *to)
 {
-	static const row heading = { "SERVICE", "ADDRESSES", "BACKENDS UP", "DOWN" };
-	auto_free row *rows = NULL;
-	int count = 1;
+	struct table table = { 0 };
 
-	for (struct balanced one = { 0 }; balanced_next(query, &one);) {
-		if (!one.is_served && !query->backend_reports)
-			continue;
-		rows = reallocarray(rows, (size_t)count + 1, sizeof(*rows));
-		if (!rows)
-			abort();
-		memset(rows[count], 0, sizeof(*rows));
-		snprintf(rows[count][0], CELL, "%s", one.name);
-		balanced_format_addresses(&one, rows[count][1]);
-		balanced_format_count(&one, rows[count][2]);
-		balanced_format_down(&one, rows[count++][3]);
-	}
-	if (!rows)
+	add_row(&table, (struct row){ { "SERVICE", "ADDRESSES", "BACKENDS UP", "DOWN" } });
+	for (struct balanced one = { 0 }; balanced_next(query, &one);)
+		if (one.is_served || query->backend_reports)
+			add_row(&table, (struct row){ { one.name, balanced_format_addresses(&one),
+						balanced_format_count(&one),
+						balanced_format_down(&one) } });
+	if (table.rows == 1)
 		return;
-	memcpy(rows[0], heading, sizeof(heading));
 	fputc('\n', to);
-	print_table(rows, count, to);
+	print_table(&table, to);
 }
 
 /* The table appears once there is a backup, a verification or a snapshot. */
 static void show_data_records(const struct cluster_state *cluster, long long now, FILE *to)
 {
-	static const char *const titles[] = { "SERVICE", "LAST BACKUP", "LAST VERIFICATION" };
-	auto_free row *rows = calloc((size_t)cluster->services + 1, sizeof(*rows));
+	struct table table = { 0 };
 	bool any = false;
-	int count = 1;
 
-	for (size_t i = 0; rows && i < ARRAY_SIZE(titles); i++)
-		snprintf(rows[0][i], CELL, "%s", titles[i]);
-	for (int i = 0; rows && i < cluster->services; i++) {
+	add_row(&table,
+		(struct row){ { "SERVICE", "LAST BACKUP", "LAST VERIFICATION", "SNAPSHOT" } });
+	for (int i = 0; i < cluster->services; i++) {
 		const struct cluster_service *service = &cluster->service[i];
-		row *cells = &rows[count];
+		struct row row = { { service->name, [3] = status_snapshot(service, now) } };
 
-		if (status_is_below(cluster, i))
+		if (service->is_below)
 			continue;
-		snprintf((*cells)[0], CELL, "%s", service->name);
-		any |= status_last_backup(service, now, (*cells)[1]);
-		any |= status_last_verification(cluster, service, now, (*cells)[2]);
-		if (status_snapshot(service, now, (*cells)[3])) {
-			snprintf(rows[0][3], CELL, "SNAPSHOT");
-			any = true;
-		}
-		count += *(*cells)[1] || *(*cells)[2];
+		any |= status_last_backup(service, now, &row.cell[1]);
+		any |= status_last_verification(cluster, service, now, &row.cell[2]);
+		any |= *row.cell[3] != '\0';
+		if (*row.cell[1] || *row.cell[2])
+			add_row(&table, row);
 	}
 	if (!any)
 		return;
 	fputc('\n', to);
-	print_table(rows, count, to);
+	print_table(&table, to);
 }
 
 static void print_problem(void *data, const struct problem *problem)
 {
-	FILE *to = data;
-
-	fputs("! ", to);
-	plain_print(to, problem->about);
-	fputs(*problem->about ? ": " : "", to);
-	plain_print(to, problem->text);
-	fputc('\n', to);
+	fprintf(data, "! %s%s%s\n", plain_text(problem->about), *problem->about ? ": " : "",
+		plain_text(problem->text));
 }
 
 /* Prints the next steps for a lost node. An inquorate partition must take none of them. */
@@ -282,9 +256,8 @@ static void show_next_steps(const struct cluster_state *cluster, FILE *to)
 {
 	for (int i = 0; i < cluster->nodes && cluster->quorate; i++) {
 		const struct cluster_node *node = &cluster->node[i];
-		char name[CELL];
+		const char *name = plain_text(node->name);
 
-		plain_format(name, sizeof(name), node->name);
 		if (node->state == NODE_LOST && fence_has_watchdog(cluster->cib, node->name))
 			fprintf(to,
 				"(Wait for the fencing. If no device can reach %s, the cluster waits for its watchdog, "
@@ -339,12 +312,11 @@ static void show_queue(const struct cluster_state *cluster, FILE *to)
 static void show_split_brain(const struct cluster_state *cluster, FILE *to)
 {
 	for (int i = 0; i < cluster->services; i++) {
-		char name[CELL];
+		const char *name = plain_text(cluster->service[i].name);
 
-		if (status_is_below(cluster, i) ||
+		if (cluster->service[i].is_below ||
 			!service_has_split_brain(cluster, &cluster->service[i]))
 			continue;
-		plain_format(name, sizeof(name), cluster->service[i].name);
 		fprintf(to,
 			"(%s has a split brain. To see what each host would lose, and to choose one, run: relevo recover %s)\n",
 			name, name);
@@ -363,22 +335,19 @@ static void show_awaited_nodes(const struct cluster_state *cluster, FILE *to)
 		if (wait.kind != WAIT_UNVERIFIED || node_set_has(shown[wait.holder], wait.awaited))
 			continue;
 		node_set_add(&shown[wait.holder], wait.awaited);
-		fputc('(', to);
-		plain_print(to, replica_wait_advice(cluster, &wait, advice, sizeof(advice)));
-		fputs(" relevo recover --without=", to);
-		plain_print(to, cluster->node[wait.awaited].name);
-		fputs(")\n", to);
+		fprintf(to, "(%s relevo recover --without=%s)\n",
+			plain_text(replica_wait_advice(cluster, &wait, advice, sizeof(advice))),
+			plain_text(cluster->node[wait.awaited].name));
 	}
 }
 
 static void show_cleanups(const struct cluster_state *cluster, FILE *to)
 {
 	for (int i = 0; i < cluster->services; i++) {
-		char name[CELL];
+		const char *name = plain_text(cluster->service[i].name);
 
 		if (!service_needs_cleanup(cluster, &cluster->service[i]))
 			continue;
-		plain_format(name, sizeof(name), cluster->service[i].name);
 		fprintf(to,
 			"(To start %s before its failures expire, run: crm_resource --cleanup --resource %s --operation start)\n",
 			name, name);
@@ -388,7 +357,6 @@ static void show_cleanups(const struct cluster_state *cluster, FILE *to)
 /* A host that has joined or was replaced since the setup would not report a failover. */
 static void show_silent_nodes(const struct cluster_state *cluster, FILE *to)
 {
-	char names[CELL];
 	node_set active = { 0 }, silent;
 
 	for (int i = 0; i < cluster->nodes; i++)
@@ -396,12 +364,10 @@ static void show_silent_nodes(const struct cluster_state *cluster, FILE *to)
 			node_set_add(&active, i);
 	silent = node_set_minus(
 		node_set_and(cluster_members(cluster), cluster_hosts(cluster)), active);
-	if (!node_set_any(active) || !node_set_any(silent))
-		return;
-	status_nodes(cluster, silent, names, sizeof(names));
-	fputs("(Notifications are not running on ", to);
-	plain_print(to, names);
-	fputs(". If that lasts, repeat the relevo notify command that set them up.)\n", to);
+	if (node_set_any(active) && node_set_any(silent))
+		fprintf(to,
+			"(Notifications are not running on %s. If that lasts, repeat the relevo notify command that set them up.)\n",
+			plain_text(status_node_list(cluster, silent)));
 }
 
 /* Lists the services that could fail back now. A drain or a drill does its own failback. */
@@ -418,10 +384,9 @@ static void show_failback(const struct cluster_state *cluster, long long now, FI
 
 		if (home < 0 || cluster->node[home].state != NODE_ONLINE)
 			continue;
-		fputs(count++ ? ", " : "(Not on the preferred node: ", to);
-		plain_print(to, service->name);
-		fputs(" belongs on ", to);
-		plain_print(to, service->home);
+		fprintf(to, "%s%s belongs on %s",
+			count++ ? ", " : "(Not on the preferred node: ", plain_text(service->name),
+			plain_text(service->home));
 	}
 	if (count)
 		fprintf(to, ". To move %s back, run: relevo move --home)\n",
@@ -439,9 +404,8 @@ static void show_month(const json_t *outage_log, const char *month, long long no
 		double seconds = json_number_value(json_object_get(months, month));
 
 		if (seconds > 0) {
-			fputs(before, to);
-			plain_print(to, name);
-			fprintf(to, " %lld s", (long long)(seconds + 0.999));
+			fprintf(to, "%s%s %lld s", before, plain_text(name),
+				(long long)(seconds + 0.999));
 			before = ", ";
 		}
 		json_decref(months);
@@ -478,7 +442,7 @@ static void show_forecast_notes(const struct cluster_query *query, FILE *to)
 		for (int j = 0; j < query->cluster.services; j++) {
 			const struct forecast *one = &query->site[i].result[j];
 
-			if (one->kind != FORECAST_MOVES || status_is_below(&query->cluster, j))
+			if (one->kind != FORECAST_MOVES || query->cluster.service[j].is_below)
 				continue;
 			moves = true;
 			untimed |= one->ms < 0;
@@ -492,10 +456,9 @@ static void show_forecast_notes(const struct cluster_query *query, FILE *to)
 		return;
 	fencing_watchdog_command(
 		query->cluster.cib, query->corosync_conf, command, sizeof(command));
-	fputs("(A site that is lost with its fence devices does not fail over until an administrator confirms that it is off. To change that, ",
-		to);
-	plain_print(to, command);
-	fputs(")\n", to);
+	fprintf(to,
+		"(A site that is lost with its fence devices does not fail over until an administrator confirms that it is off. To change that, %s)\n",
+		plain_text(command));
 }
 
 static void show_connections_note(const struct cluster_state *cluster, FILE *to)

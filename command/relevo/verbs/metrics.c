@@ -8,7 +8,7 @@
 #include <signal.h>
 #include <stdbool.h>
 #include <stdio.h>
-#include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
@@ -18,6 +18,7 @@
 #include "base/file.h"
 #include "base/log.h"
 #include "base/state.h"
+#include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/output_file.h"
 #include "cli/subcommand.h"
@@ -61,15 +62,17 @@ static const struct param options[] = {
 	{ .more = common_options },
 };
 
-/* Prints the metrics. 0, or -errno if the cluster did not answer. */
-static int collect_metrics(FILE *to, const struct deadline *deadline)
+/* The metrics. `ret_error` is 0, or -errno if the cluster did not answer. */
+static const char *collect_metrics(const struct deadline *deadline, int *ret_error)
 {
 	struct cluster_query query;
+	struct arena_text text;
 	char why[REASON_MAX];
 	long long now = time(NULL);
-	int r = cluster_query_run(&query, deadline, why);
+	FILE *to = arena_text_open(&text);
 
-	if (r == 0) {
+	*ret_error = cluster_query_run(&query, deadline, why);
+	if (*ret_error == 0) {
 		json_t *outage_log = outage_log_record(&query.cluster, now, deadline);
 
 		prometheus_print(&query, outage_log, now, to);
@@ -79,7 +82,7 @@ static int collect_metrics(FILE *to, const struct deadline *deadline)
 		cli_error(0, NULL, "%s", why);
 	}
 	cluster_query_free(&query);
-	return r;
+	return arena_text_close(&text);
 }
 
 /* Queries the cluster and prints the dashboard. This also updates the outage log. */
@@ -111,25 +114,22 @@ static bool is_cache_fresh(void)
 }
 
 /*
- * The dashboard, for free(); or NULL. Only one query runs at a time, and requests that arrive
+ * Only one query runs at a time, and requests that arrive
  * meanwhile share its result.
  */
-static char *get_dashboard(const struct deadline *deadline, size_t *ret_size)
+static const char *get_dashboard(const struct deadline *deadline, size_t *ret_size)
 {
 	int r = state_make_folder();
 	auto_close int locked = r < 0 ? r : file_lock(CACHE_LOCK, deadline);
-	char *before = file_text(CACHE_FILE, DASHBOARD_MAX, ret_size), *text = NULL;
+	const char *before = arena_own(file_text(CACHE_FILE, DASHBOARD_MAX, ret_size)), *text;
 	struct deadline query_deadline = deadline_in(cli_options.timeout);
-	FILE *to;
+	struct arena_text page;
 
 	if (before && (locked == -ETIMEDOUT || is_cache_fresh()))
 		return before;
-	to = open_memstream(&text, ret_size);
-	if (to)
-		render_dashboard(before, &query_deadline, to);
-	free(before);
-	if (!to || fclose(to) != 0)
-		return NULL;
+	render_dashboard(before, &query_deadline, arena_text_open(&page));
+	text = arena_text_close(&page);
+	*ret_size = page.size;
 	if (locked >= 0)
 		file_write(CACHE_FILE, text, *ret_size, 0600);
 	return text;
@@ -139,7 +139,7 @@ static char *get_dashboard(const struct deadline *deadline, size_t *ret_size)
 static enum exit_code serve_request(const struct deadline *deadline)
 {
 	struct deadline client = deadline_slice(deadline, CLIENT_MS);
-	auto_free char *text = NULL;
+	const char *text = NULL;
 	size_t size = 0;
 	struct http_request request;
 	int status = http_request_read(STDIN_FILENO, &client, &request), r;
@@ -147,14 +147,9 @@ static enum exit_code serve_request(const struct deadline *deadline)
 	signal(SIGPIPE, SIG_IGN);
 	if (status == 200 && request.wants_dashboard) {
 		text = get_dashboard(deadline, &size);
-		status = text ? 200 : 503;
 	} else if (status == 200) {
-		FILE *to = open_memstream(&text, &size);
-
-		if (to)
-			collect_metrics(to, deadline);
-		if (!to || fclose(to) != 0)
-			status = 503;
+		text = collect_metrics(deadline, &r);
+		size = strlen(text);
 	}
 	if (status < 0)
 		return cli_error(-status, NULL, "no HTTP request came");
@@ -165,21 +160,16 @@ static enum exit_code serve_request(const struct deadline *deadline)
 
 static enum exit_code run(char *const operands[], const struct deadline *deadline)
 {
-	auto_free char *text = NULL;
-	size_t size = 0;
-	FILE *to;
+	const char *text;
 	int r;
 
 	(void)operands;
 	if (metrics.http)
 		return serve_request(deadline);
-	to = open_memstream(&text, &size);
-	r = to ? collect_metrics(to, deadline) : -ENOMEM;
-	if (!to || fclose(to) != 0)
-		return cli_error(ENOMEM, NULL, "cannot make the metrics");
+	text = collect_metrics(deadline, &r);
 	if (!metrics.output)
-		fwrite(text, 1, size, stdout);
-	else if (output_file_write(metrics.output, text, size) != EXIT_OK)
+		fputs(text, stdout);
+	else if (output_file_write(metrics.output, text, strlen(text)) != EXIT_OK)
 		return EXIT_REFUSED;
 	if (r == -ENOENT || r == -ENOTCONN)
 		return EXIT_REFUSED;

@@ -17,6 +17,7 @@
 #include "base/deadline.h"
 #include "base/file.h"
 #include "base/log.h"
+#include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/output_file.h"
 #include "cli/plain.h"
@@ -84,19 +85,18 @@ static int show_text(const struct cluster_query *query, const json_t *outage_log
 {
 	int problems = status_print_table(query, outage_log, time(NULL), to);
 	const char *variable = cluster_from_file();
-	char line[PATH_MAX];
 
 	if (variable)
 		fprintf(to, "(All this is from the %s '%s', as %s is set.)\n",
 			strcmp(variable, "CIB_file") == 0 ? "file" : "shadow CIB",
-			plain_format(line, sizeof(line), getenv(variable)), variable);
+			plain_text(getenv(variable)), variable);
 	return problems;
 }
 
 static enum exit_code query_and_print(FILE *to, const struct deadline *deadline)
 {
 	struct cluster_query query;
-	char why[REASON_MAX], line[REASON_MAX];
+	char why[REASON_MAX];
 	int r = cluster_query_run(&query, deadline, why);
 	bool none = r == -ENOENT || r == -ENOTCONN || r == -E2BIG;
 	const char *hint =
@@ -112,7 +112,7 @@ static enum exit_code query_and_print(FILE *to, const struct deadline *deadline)
 		problems = show_text(&query, outage_log, to);
 	else if (status.watch && !status.json && !status.html)
 		/* the screen is cleared on each refresh */
-		fprintf(to, "relevo: %s\n", plain_format(line, sizeof(line), why));
+		fprintf(to, "relevo: %s\n", plain_text(why));
 	else
 		cli_error(0, hint, "%s", why);
 	if (r < 0 && status.html)
@@ -130,22 +130,17 @@ static enum exit_code query_and_print(FILE *to, const struct deadline *deadline)
 static enum exit_code refresh_output(long long timeout)
 {
 	struct deadline deadline = deadline_in(timeout);
-	auto_free char *text = NULL;
-	size_t size = 0;
-	FILE *to = open_memstream(&text, &size);
-	enum exit_code code;
+	struct arena_text output;
+	enum exit_code code = query_and_print(arena_text_open(&output), &deadline);
+	const char *text = arena_text_close(&output);
 
-	if (!to)
-		return cli_error(ENOMEM, NULL, "cannot show the cluster");
-	code = query_and_print(to, &deadline);
-	if (fclose(to) != 0)
-		return cli_error(ENOMEM, NULL, "cannot show the cluster");
 	if (status.output)
-		return output_file_write(status.output, text, size) == EXIT_OK ? code
-									       : EXIT_REFUSED;
+		return output_file_write(status.output, text, output.size) == EXIT_OK
+			       ? code
+			       : EXIT_REFUSED;
 	if (status.watch && isatty(STDOUT_FILENO))
 		fputs("\033[H\033[J", stdout);
-	fwrite(text, 1, size, stdout);
+	fwrite(text, 1, output.size, stdout);
 	return code;
 }
 
@@ -158,7 +153,10 @@ static enum exit_code run(char *const operands[], const struct deadline *deadlin
 	if (status.json && status.html)
 		return cli_error(0, "choose one", "--json and --html exclude each other");
 	do {
+		const struct arena_block *mark = arena_mark();
+
 		code = refresh_output(timeout);
+		arena_release(mark);
 	} while (status.watch && fflush(stdout) == 0 && sleep(WATCH_INTERVAL) == 0);
 	return status.watch ? EXIT_PROBLEM : code;
 }

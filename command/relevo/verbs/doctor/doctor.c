@@ -15,17 +15,19 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/json.h"
+#include "base/key_table.h"
 #include "base/log.h"
 #include "base/xml.h"
 #include "base/xml_index.h"
 #include "cib/cib.h"
 #include "cib/fence_forecast.h"
+#include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/plain.h"
 #include "cli/subcommand.h"
+#include "cli/words.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/constraints.h"
 #include "cluster/fencing_time.h"
@@ -116,25 +118,15 @@ static void print_text(FILE *to, const char *before, const char *text)
 	fputc('\n', to);
 }
 
-/* The nodes of the configuration but this one, with ", " between; for free(). */
-static char *list_others(const struct doctor *doctor)
+/* The nodes of the configuration but this one, with ", " between. */
+static const char *list_others(const struct doctor *doctor)
 {
-	char *text = NULL;
-	size_t size;
-	FILE *to = open_memstream(&text, &size);
-	const char *comma = "";
+	struct words others = { 0 };
 
-	if (!to)
-		err(EXIT_REFUSED, "relevo");
-	cib_each_node (node, doctor->cib) {
-		if (doctor->facts && xml_is(node, "uname", doctor->facts->node))
-			continue;
-		fprintf(to, "%s%s", comma, xml_get(node, "uname"));
-		comma = ", ";
-	}
-	if (fclose(to) != 0)
-		err(EXIT_REFUSED, "relevo");
-	return text;
+	cib_each_node (node, doctor->cib)
+		if (!doctor->facts || !xml_is(node, "uname", doctor->facts->node))
+			words_add(&others, xml_get(node, "uname"));
+	return words_join(&others, ", ");
 }
 
 static void print_finding(const struct finding *finding, FILE *to)
@@ -160,7 +152,7 @@ static void print_hint(const struct finding *finding, FILE *to)
 
 static void print_scope(const struct doctor *doctor, FILE *to)
 {
-	auto_free char *others = list_others(doctor);
+	const char *others = list_others(doctor);
 
 	if (!doctor->facts)
 		print_text(to,
@@ -282,8 +274,8 @@ static void report_text(const struct doctor *doctor, FILE *to)
 		for (int i = 0; i < doctor->count; i++)
 			if ((int)doctor->findings[i].check->severity == severity)
 				print_finding(&doctor->findings[i], to);
-	for (int i = 0; doctor->facts && i < doctor->facts->gaps; i++)
-		print_text(to, "not checked: ", doctor->facts->gap[i]);
+	for (int i = 0; doctor->facts && i < doctor->facts->gaps.count; i++)
+		print_text(to, "not checked: ", doctor->facts->gaps.word[i]);
 	if (doctor->unseen)
 		print_text(to, "not checked: the other nodes: ", doctor->unseen);
 	if (doctor->count > report_count(doctor, SEVERITY_NONE))
@@ -318,8 +310,8 @@ static void report_json(const struct doctor *doctor, FILE *to)
 				to_json(finding->what), "why", finding->check->why, "mend",
 				to_json(finding->mend), "command", to_json(finding->command)));
 	}
-	for (int i = 0; doctor->facts && i < doctor->facts->gaps; i++)
-		json_array_append_new(gaps, to_json(doctor->facts->gap[i]));
+	for (int i = 0; doctor->facts && i < doctor->facts->gaps.count; i++)
+		json_array_append_new(gaps, to_json(doctor->facts->gaps.word[i]));
 	if (doctor->unseen)
 		json_array_append_new(gaps, to_json(doctor->unseen));
 	all = json_pack("{s:o, s:o, s:i, s:i, s:i, s:o, s:o, s:o, s:o}", "node",
@@ -371,12 +363,11 @@ static xmlNode *wrap_configuration(xmlDoc *document)
 
 static enum exit_code read_saved(const char *path, const struct deadline *deadline, xmlDoc **ret)
 {
-	auto_free char *text = NULL;
-	char why[REASON_MAX];
+	const char *text;
 	size_t size;
 
-	if (doctor_read_file(path, deadline, CLUSTER_CIB_MAX, &text, &size, why, sizeof(why)) < 0)
-		return cli_error(0, NULL, "cannot read the configuration: %s", why);
+	if (doctor_read_file(path, deadline, CLUSTER_CIB_MAX, &text, &size) < 0)
+		return cli_error(0, NULL, "cannot read the configuration: %s", text);
 	*ret = xml_read(text, size);
 	if (*ret && wrap_configuration(*ret) &&
 		xml_child(xmlDocGetRootElement(*ret), "configuration"))
@@ -461,7 +452,6 @@ static enum exit_code check_cluster(xmlDoc *document, const struct deadline *dea
 	struct doctor_facts facts;
 	xmlDoc *monitor = NULL;
 	char why[REASON_MAX];
-	enum exit_code code;
 
 	rules_forget_ended(xmlDocGetRootElement(document), time(NULL));
 	xml_freeze(document);
@@ -469,12 +459,9 @@ static enum exit_code check_cluster(xmlDoc *document, const struct deadline *dea
 		cluster_read(CLUSTER_MONITOR, deadline_within_part(deadline, 2), &monitor, why) < 0)
 		doctor.unseen = why;
 	doctor.lacks_status = live && !monitor;
-	if (variable) {
-		snprintf(why, sizeof(why), "%s is set, so all this is from a file", variable);
-		doctor.unseen = why;
-	}
-	if (monitor)
-		doctor.monitor = xmlDocGetRootElement(monitor);
+	if (variable)
+		doctor.unseen = arena_printf("%s is set, so all this is from a file", variable);
+	doctor.monitor = xmlDocGetRootElement(arena_own_xml(monitor));
 	if (node) {
 		doctor_gather(&facts, doctor.cib, doctor.monitor, node, find_validation_obstacle(),
 			deadline);
@@ -485,13 +472,9 @@ static enum exit_code check_cluster(xmlDoc *document, const struct deadline *dea
 		report_json(&doctor, stdout);
 	else
 		report_text(&doctor, stdout);
-	code = choose_exit_code(&doctor);
-	doctor_forget(&doctor);
 	if (node)
-		doctor_release(&facts);
-	if (monitor)
-		xmlFreeDoc(monitor);
-	return code;
+		key_table_free(facts.guests_by_resource);
+	return choose_exit_code(&doctor);
 }
 
 static enum exit_code run(char *const operands[], const struct deadline *deadline)
@@ -510,10 +493,8 @@ static enum exit_code run(char *const operands[], const struct deadline *deadlin
 	}
 	code = doctor_options.cib ? read_saved(doctor_options.cib, deadline, &document)
 				  : read_cluster(deadline, &document);
-	if (code == EXIT_OK)
-		code = check_cluster(document, deadline);
-	xml_free_frozen(document);
-	return code;
+	arena_own_xml(document);
+	return code == EXIT_OK ? check_cluster(document, deadline) : code;
 }
 
 const struct subcommand doctor_subcommand = {

@@ -20,13 +20,6 @@
 #define EARLY_DAYS 180
 #define LATE_DAYS  14
 
-static void add_certificate(struct doctor_facts *facts, struct doctor_certificate certificate)
-{
-	facts->certificate =
-		doctor_add(facts->certificate, &facts->certificates, sizeof(certificate));
-	facts->certificate[facts->certificates - 1] = certificate;
-}
-
 /* Adds the first certificate of a file, if that can be read. Returns NULL, or an obstacle. */
 static const char *gather_certificate(struct doctor_facts *facts,
 	struct doctor_certificate certificate, const struct deadline *deadline)
@@ -37,7 +30,7 @@ static const char *gather_certificate(struct doctor_facts *facts,
 	if (access(certificate.file, R_OK) < 0) {
 		certificate.is_missing = certificate.service && errno == ENOENT;
 		if (certificate.is_missing)
-			add_certificate(facts, certificate);
+			arena_append(facts->certificate, facts->certificates, certificate);
 		return NULL;
 	}
 	r = certificate_read_dates(NULL, certificate.file, deadline, &certificate.dates);
@@ -47,7 +40,7 @@ static const char *gather_certificate(struct doctor_facts *facts,
 		return arena_printf(
 			"%s's certificates: cannot run openssl: %s (install the package openssl)",
 			owner, strerror(-r));
-	add_certificate(facts, certificate);
+	arena_append(facts->certificate, facts->certificates, certificate);
 	return NULL;
 }
 

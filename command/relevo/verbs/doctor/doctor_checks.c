@@ -3,9 +3,9 @@
 #include "verbs/doctor/doctor_checks.h"
 
 #include <stdbool.h>
-#include <stdio.h>
 #include <string.h>
 
+#include "cli/words.h"
 #include "verbs/doctor/doctor_certificates.h"
 #include "verbs/doctor/doctor_drbd.h"
 #include "verbs/doctor/doctor_fencing.h"
@@ -731,33 +731,17 @@ const struct doctor_check doctor_checks[] = {
 	{ 0 },
 };
 
-/* True if a list that is separated by commas or spaces contains the name. */
-static bool is_listed(const char *list, const char *name)
-{
-	while (*(list += strspn(list, ", "))) {
-		size_t length = strcspn(list, ", ");
-
-		if (length == strlen(name) && strncmp(list, name, length) == 0)
-			return true;
-		list += length;
-	}
-	return false;
-}
-
 const char *doctor_unknown(const char *list)
 {
-	static char word[64];
+	const struct words *names = words_split_list(list);
 
-	while (*(list += strspn(list, ", "))) {
-		size_t length = strcspn(list, ", ");
+	for (int i = 0; i < names->count; i++) {
 		const struct doctor_check *check = doctor_checks;
 
-		snprintf(word, sizeof(word), "%.*s", (int)length, list);
-		while (check->name && strcmp(check->name, word) != 0)
+		while (check->name && strcmp(check->name, names->word[i]) != 0)
 			check++;
 		if (!check->name)
-			return word;
-		list += length;
+			return names->word[i];
 	}
 	return NULL;
 }
@@ -766,7 +750,7 @@ void doctor_run(struct doctor *doctor, const char *skip)
 {
 	for (const struct doctor_check *check = doctor_checks; check->name; check++) {
 		doctor->check = check;
-		if (!is_listed(skip, check->name))
+		if (!words_contain(words_split_list(skip), check->name))
 			check->run(doctor);
 	}
 }

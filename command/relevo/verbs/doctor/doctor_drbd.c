@@ -5,18 +5,15 @@
  */
 #include "verbs/doctor/doctor_drbd.h"
 
-#include <err.h>
 #include <libxml/tree.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "base/cleanup.h"
 #include "base/host_name.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
-#include "cli/message.h"
 #include "cli/quote.h"
 #include "cli/words.h"
 #include "cluster/constraints.h"
@@ -39,17 +36,13 @@
 static void each_mirror(struct doctor *doctor,
 	void (*each)(struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource))
 {
-	const xmlNode *node = cib_next_primitive(doctor->cib, NULL);
-
-	for (; doctor->facts && doctor->facts->drbd && node;
-		node = cib_next_primitive(doctor->cib, node)) {
-		const xmlNode *resource =
-			drbd_config_find(doctor->facts->drbd, cib_parameter(node, "drbd_resource"));
-
-		if (cib_is_agent(node, mirror_agents) &&
-			constraints_allow(node, doctor->facts->node))
-			each(doctor, node, resource);
-	}
+	if (!doctor->facts || !doctor->facts->drbd)
+		return;
+	cib_each_of_agent (mirror, doctor->cib, mirror_agents)
+		if (constraints_allow(mirror, doctor->facts->node))
+			each(doctor, mirror,
+				drbd_config_find(doctor->facts->drbd,
+					cib_parameter(mirror, "drbd_resource")));
 }
 
 static void find_unknown(struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource)
@@ -64,27 +57,20 @@ static void find_unknown(struct doctor *doctor, const xmlNode *mirror, const xml
 	doctor_advise(doctor, "copy its file in /etc/drbd.d from a node that has it");
 }
 
-/* How drbdadm is called for a configuration, for free(). */
-static char *write_drbdadm(const char *file)
+/* How drbdadm is called for a configuration. */
+static const char *write_drbdadm(const char *file)
 {
-	auto_free char *quoted = shell_quote(file);
-	char *text = NULL;
-
-	if (asprintf(&text, *file ? "drbdadm -c %s" : "drbdadm", quoted) < 0)
-		err(EXIT_REFUSED, "relevo");
-	return text;
+	return *file ? arena_printf("drbdadm -c %s", shell_word(file)) : "drbdadm";
 }
 
 void check_drbd_resource(struct doctor *doctor)
 {
 	if (doctor->facts && *doctor->facts->drbd_problem) {
-		auto_free char *drbdadm = write_drbdadm(doctor->facts->drbd_file);
-
 		doctor_find(doctor, "drbdadm cannot read DRBD's configuration on '%s': %s",
 			doctor->facts->node, doctor->facts->drbd_problem);
 		doctor_advise(doctor,
 			"fix the reported error; `%s dump` checks the whole configuration",
-			drbdadm);
+			write_drbdadm(doctor->facts->drbd_file));
 	}
 	each_mirror(doctor, find_unknown);
 }
@@ -128,18 +114,17 @@ static void set_options(struct doctor *doctor, const xmlNode *resource, const ch
 	const struct option *options)
 {
 	const char *place = xml_get(resource, "conf-file-line"), *line = strrchr(place, ':');
-	auto_free char *path = line ? strndup(place, (size_t)(line - place)) : NULL;
-	auto_free char *quoted = path ? shell_quote(path) : NULL;
-	auto_free char *name = shell_quote(xml_get(resource, "name"));
-	auto_free char *drbdadm = write_drbdadm(xml_get(resource->parent, "file"));
-	auto_free char *command = NULL;
-	const char *settings = "";
+	const char *name = shell_word(xml_get(resource, "name"));
+	const char *drbdadm = write_drbdadm(xml_get(resource->parent, "file"));
+	const char *quoted, *settings = "";
+	struct arena_text command;
 	int count = 0;
-	size_t size;
 	FILE *to;
 
-	if (!quoted || !(to = open_memstream(&command, &size)))
+	if (!line)
 		return;
+	quoted = shell_word(arena_printf("%.*s", (int)(line - place), place));
+	to = arena_text_open(&command);
 	/*
 	 * The running resource comes first, because the checks read only the file. DRBD reads the
 	 * handlers at each call. `adjust` would also attach, connect or bring up.
@@ -159,12 +144,10 @@ static void set_options(struct doctor *doctor, const xmlNode *resource, const ch
 		settings = arena_printf("%s %s %s;", settings, options->name, options->value);
 	}
 	fprintf(to, " | grep -qx %d || ! mv %s~ %s; }", count, quoted, quoted);
-	if (fclose(to) != 0)
-		err(EXIT_REFUSED, "relevo");
 	doctor_advise(doctor,
 		"set `%s {%s }` with this command, and by hand if it prints an error or fails; then run `relevo doctor` on the resource's other hosts, whose files may differ",
 		section, settings);
-	doctor_shell(doctor, "%s", command);
+	doctor_shell(doctor, "%s", arena_text_close(&command));
 }
 
 /* DRBD 9 has the policy in the section net, 8.4 in disk. */
@@ -282,12 +265,8 @@ void check_drbd_resync_handler(struct doctor *doctor)
 /* True if the agent of a VM promotes this DRBD resource, and so can end its suspended I/O. */
 static bool is_promoted_by_vm(const struct doctor *doctor, const char *name)
 {
-	const char *const ours[] = { "ocf:relevo:domain", NULL };
-
-	for (const xmlNode *node = cib_next_primitive(doctor->cib, NULL); node;
-		node = cib_next_primitive(doctor->cib, node))
-		if (cib_is_agent(node, ours) &&
-			words_contain(words_split(cib_parameter(node, "mirrors")), name))
+	cib_each_of_agent (node, doctor->cib, domain_agent)
+		if (words_contain(words_split(cib_parameter(node, "mirrors")), name))
 			return true;
 	return false;
 }
@@ -405,12 +384,11 @@ static bool is_online(const struct doctor *doctor, const xmlNode *peer)
 
 void check_drbd_connection(struct doctor *doctor)
 {
-	for (int i = 0; doctor->facts && i < doctor->facts->cuts; i++) {
-		const struct doctor_cut *cut = &doctor->facts->cut[i];
+	for (doctor_each(cut, doctor->facts, cut, cuts)) {
 		const xmlNode *peer = find_peer(
 			doctor, drbd_config_find(doctor->facts->drbd, cut->resource), cut->peer);
-		auto_free char *name = shell_quote(cut->resource);
-		auto_free char *drbdadm = write_drbdadm(cut->file);
+		const char *name = shell_word(cut->resource);
+		const char *drbdadm = write_drbdadm(cut->file);
 
 		if (xml_is(peer, "name", DRBD_VACANT_HOST)) {
 			doctor_find(doctor,
@@ -441,10 +419,9 @@ void check_drbd_connection(struct doctor *doctor)
 /* Reconnecting makes the replica a sync target, which a Primary cannot be. */
 void check_drbd_generation(struct doctor *doctor)
 {
-	for (int i = 0; doctor->facts && i < doctor->facts->new_replicas; i++) {
-		const struct doctor_new_replica *replica = &doctor->facts->new_replica[i];
-		auto_free char *name = shell_quote(replica->resource);
-		auto_free char *drbdadm = write_drbdadm(replica->file);
+	for (doctor_each(replica, doctor->facts, new_replica, new_replicas)) {
+		const char *name = shell_word(replica->resource);
+		const char *drbdadm = write_drbdadm(replica->file);
 
 		doctor_find(doctor, "DRBD resource '%s' has the UUID of a new disk on '%s'",
 			replica->resource, doctor->facts->node);

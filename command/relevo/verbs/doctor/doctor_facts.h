@@ -12,13 +12,13 @@
 #include <time.h>
 
 #include "balancing/certificate_dates.h"
-#include "base/log.h"
 #include "cli/words.h"
 #include "cluster/local_firmware.h"
 #include "cluster/votes.h"
 #include "drbd/drbd.h"
 #include "guest/vm_definition.h"
 #include "net/link.h"
+#include "remote/disk_places.h"
 #include "storage/storage_access.h"
 
 /* A fact that may also be unknown. */
@@ -27,9 +27,10 @@ enum known { KNOWN_NOT, KNOWN_NO, KNOWN_YES };
 /* What this node knows of a disk that a VM's definition names. */
 struct doctor_disk {
 	const char *path;
-	struct words identities; /* two disks are the same if they have one of these in common */
+	const char *drbd_device; /* "/dev/drbdMINOR" if the path leads there, also while it is down;
+				    else the path */
 	int minor;               /* of the DRBD device that it is or is stored on, or -1 */
-	bool shared;             /* it is on a network file system */
+	bool shared;             /* it is on a network file system, or that is unknown */
 	bool is_public;          /* its mode lets all users read it */
 };
 
@@ -37,10 +38,10 @@ struct doctor_guest {
 	const char *resource, *file; /* its id in the CIB, and the file that describes it */
 	const struct vm_definition *definition; /* NULL if there is a problem */
 	const xmlNode *domain;                  /* of that definition, or NULL */
-	char problem[256];                      /* why the definition cannot be used, or "" */
+	const char *problem;                    /* why the definition cannot be used, or "" */
 	bool is_missing;                        /* the file does not exist */
-	char uuid[37];                          /* or "" */
-	char *autostart; /* the command that disables its autostart, or NULL */
+	const char *uuid;                       /* or "" */
+	const char *autostart; /* the command that disables its autostart, or NULL */
 	enum local_firmware firmware;
 	int disks;
 	struct doctor_disk *disk; /* those that it writes to */
@@ -135,11 +136,11 @@ struct doctor_facts {
 	enum known has_softdog; /* it is the watchdog that relevo has chosen for sbd */
 	char sbd_node[256];     /* the node that sbd takes this one for; "": not known */
 	bool sbd_lacks_watchdog, lvm_reads_drbd;
-	char *corosync_conf; /* NULL if it cannot be read */
+	const char *corosync_conf; /* NULL if it cannot be read */
 	struct votes votes;
-	char *old_connections;   /* old_connections_query() */
-	enum known cib_is_saved; /* on this node's disk, as the cluster has it */
-	enum known encrypted;    /* what corosync sends to other nodes */
+	const char *old_connections; /* old_connections_query() */
+	enum known cib_is_saved;     /* on this node's disk, as the cluster has it */
+	enum known encrypted;        /* what corosync sends to other nodes */
 	/* Seconds; 0: not known. */
 	long watchdog; /* after which sbd's watchdog resets a node */
 	long sbd_start_delay;
@@ -154,6 +155,7 @@ struct doctor_facts {
 	int guests, links, paths, ports, cuts, new_replicas, agents, copies, certificates, holders;
 	struct doctor_guest *guest;
 	struct key_table *guests_by_resource;
+	struct disk_places *places; /* of the disks of all guests */
 	struct doctor_link *link;
 	struct doctor_path *path;
 	struct doctor_port *port;
@@ -165,11 +167,19 @@ struct doctor_facts {
 	struct doctor_holder *holder;
 	struct doctor_sectors *mismatch;
 	int mismatches;
-	struct storage_access *access; /* in the arena */
+	struct storage_access *access;
+
 	int accesses;
-	int gaps;          /* the reasons why checks were skipped */
+	struct words gaps; /* the reasons why checks were skipped */
 	int failed_checks; /* how many of them timed out or could not run */
-	char (*gap)[REASON_MAX];
 };
+
+/* The clauses of a loop through one of the arrays above. `facts` may be NULL. */
+/* NOLINTBEGIN(bugprone-macro-parentheses): the arguments are names */
+#define doctor_each(item, facts, array, count)                                                     \
+	const __typeof__(*(facts)->array) *item = (facts) ? (facts)->array : NULL;                 \
+	item &&item < (facts)->array + (facts)->count;                                             \
+	item++
+/* NOLINTEND(bugprone-macro-parentheses) */
 
 #endif

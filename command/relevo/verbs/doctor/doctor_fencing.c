@@ -17,6 +17,7 @@
 #include "cib/fence_forecast.h"
 #include "cib/fence_kinds.h"
 #include "cib/fence_levels.h"
+#include "cli/arena.h"
 #include "cli/message.h"
 #include "cluster/constraints.h"
 #include "cluster/fencing_time.h"
@@ -56,7 +57,7 @@ void check_fencing_off(struct doctor *doctor)
 	if (cib_fences_nodes(doctor->cib) || cluster_has_single_node(doctor->cib))
 		return;
 	doctor_find(doctor, "fencing is off (%s=%s)", name, cib_property(doctor->cib, name));
-	doctor_command(doctor, "crm_attribute", "--name", name, "--update", "true", NULL);
+	doctor_set_property(doctor, name, "true");
 }
 
 /* True if the map seems to have an entry for the node: its name, and then ':' or '='. */
@@ -252,8 +253,7 @@ static void advise_fencing(
 		doctor_advise(doctor, "see the location constraints of '%s'", id);
 		break;
 	case FENCE_OBSTACLE_STOPPED:
-		doctor_command(doctor, "crm_resource", "--resource", id, "--meta",
-			"--set-parameter", "target-role", "--parameter-value", "Started", NULL);
+		doctor_set_meta(doctor, id, "target-role", "Started");
 		break;
 	}
 }
@@ -392,12 +392,9 @@ static bool has_fencing_delay(const struct doctor *doctor, const char *one, cons
 static void suggest_fencing_delay(struct doctor *doctor, const xmlNode *device, long delay)
 {
 	bool random = !only_target(doctor, device) || *cib_parameter(device, "pcmk_delay_max");
-	char value[32];
 
-	snprintf(value, sizeof(value), "%lds", delay + 5);
-	doctor_command(doctor, "crm_resource", "--resource", xml_get(device, "id"),
-		"--set-parameter", random ? "pcmk_delay_max" : "pcmk_delay_base",
-		"--parameter-value", value, NULL);
+	doctor_set_parameter(doctor, xml_get(device, "id"),
+		random ? "pcmk_delay_max" : "pcmk_delay_base", arena_printf("%lds", delay + 5));
 }
 
 void check_fence_race(struct doctor *doctor)
@@ -492,8 +489,7 @@ void check_quorum_policy(struct doctor *doctor)
 	if (strcasecmp(cib_property(doctor->cib, "no-quorum-policy"), "ignore") != 0)
 		return;
 	doctor_find(doctor, "no-quorum-policy is ignore");
-	doctor_command(
-		doctor, "crm_attribute", "--name", "no-quorum-policy", "--update", "stop", NULL);
+	doctor_set_property(doctor, "no-quorum-policy", "stop");
 }
 
 void check_sbd(struct doctor *doctor)
@@ -518,8 +514,8 @@ void check_pill_time(struct doctor *doctor)
 	const char *name = cib_fencing_option(doctor->cib, CIB_FENCING_TIMEOUT);
 	long pill = doctor->facts ? doctor->facts->pill : 0, ms = FENCE_TIMEOUT_MS;
 	const xmlNode *device = next_device(doctor, NULL);
+	const char *value = arena_printf("%lds", pill + pill / 5 + 10);
 	const char *own; /* the device's own setting overrides the cluster property */
-	char value[32];
 
 	while (device && !cib_is_agent(device, pill_agents))
 		device = next_device(doctor, device);
@@ -533,10 +529,8 @@ void check_pill_time(struct doctor *doctor)
 		return;
 	doctor_find(doctor, "%s is %ld s, and a poison pill takes effect after %ld s", name,
 		ms / 1000, pill);
-	snprintf(value, sizeof(value), "%lds", pill + pill / 5 + 10);
 	if (*own)
-		doctor_command(doctor, "crm_resource", "--resource", xml_get(device, "id"),
-			"--set-parameter", name, "--parameter-value", value, NULL);
+		doctor_set_parameter(doctor, xml_get(device, "id"), name, value);
 	else
-		doctor_command(doctor, "crm_attribute", "--name", name, "--update", value, NULL);
+		doctor_set_property(doctor, name, value);
 }

@@ -10,11 +10,11 @@
 #include "verbs/doctor/doctor_facts.h"
 
 /*
- * Reads a file in a child process, because its file system may hang. Returns 0, or -errno and the
- * reason in `why`.
+ * Reads a file in a child process, because its file system may hang. Returns 0 and the text, or
+ * -errno and the reason as the text. Both are in the arena.
  */
-int doctor_read_file(const char *path, const struct deadline *deadline, size_t most, char **ret,
-	size_t *ret_size, char *why, size_t why_size);
+int doctor_read_file(const char *path, const struct deadline *deadline, size_t most,
+	const char **ret_text, size_t *ret_size);
 
 /*
  * Fills in a guest from its definition. Returns -errno after a timeout or without permission. A
@@ -22,19 +22,15 @@ int doctor_read_file(const char *path, const struct deadline *deadline, size_t m
  */
 int doctor_read_guest(struct doctor_guest *guest, const struct deadline *deadline);
 
-/* Fills in what the kernel says of the disks of all guests. */
-void doctor_inspect_disks(struct doctor_guest *guests, int count, const struct deadline *deadline);
-
-/* Adds the DRBD volumes to the identities of the disks, because their devices may be down. */
-void doctor_name_drbd_disks(struct doctor_facts *facts);
+/* Finds where the disks of all guests lead, after DRBD's configuration was read. Returns NULL, or
+ * why it cannot. */
+const char *doctor_locate_disks(
+	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline);
 
 /*
  * A Filesystem resource that `resource` depends on and that is not mounted here: the one that
  * contains `path`, or any if `path` is NULL. NULL if there is none.
  */
 const xmlNode *doctor_find_unmounted(const xmlNode *cib, const xmlNode *resource, const char *path);
-
-/* Finds the DRBD devices below disks on file systems that are not mounted here. */
-void doctor_place_disks(struct doctor_guest *guest, const xmlNode *cib);
 
 #endif

@@ -2,55 +2,25 @@
 /* doctor_findings: collects what the checks find, with advice and commands. */
 #include "verbs/doctor/doctor_findings.h"
 
-#include <err.h>
 #include <libxml/tree.h>
 #include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-#include "base/cleanup.h"
 #include "base/xml.h"
 #include "cib/cib.h"
-#include "cli/message.h"
+#include "cli/arena.h"
 #include "cli/quote.h"
 #include "cluster/constraints.h"
 #include "cluster/node_status.h"
-
-/* vasprintf(3) that ends the program where that fails. */
-__attribute__((format(printf, 1, 0))) static char *format_text(const char *format, va_list args)
-{
-	char *text;
-
-	if (vasprintf(&text, format, args) < 0)
-		err(EXIT_REFUSED, "relevo");
-	return text;
-}
-
-static void *check_allocation(void *memory)
-{
-	if (!memory)
-		err(EXIT_REFUSED, "relevo");
-	return memory;
-}
-
-void *doctor_add(void *array, int *count, size_t size)
-{
-	char *more = check_allocation(realloc(array, size * ((size_t)*count + 1)));
-
-	memset(more + size * (size_t)*count, 0, size);
-	(*count)++;
-	return more;
-}
 
 void doctor_find(struct doctor *doctor, const char *format, ...)
 {
 	va_list args;
 
-	doctor->findings = doctor_add(doctor->findings, &doctor->count, sizeof(*doctor->findings));
 	va_start(args, format);
-	doctor->findings[doctor->count - 1] =
-		(struct finding){ .check = doctor->check, .what = format_text(format, args) };
+	arena_append(doctor->findings, doctor->count,
+		(struct finding){ .check = doctor->check, .what = arena_vprintf(format, args) });
 	va_end(args);
 }
 
@@ -59,33 +29,42 @@ void doctor_advise(struct doctor *doctor, const char *format, ...)
 	va_list args;
 
 	va_start(args, format);
-	doctor->findings[doctor->count - 1].mend = format_text(format, args);
+	doctor->findings[doctor->count - 1].mend = arena_vprintf(format, args);
 	va_end(args);
 }
 
 void doctor_command(struct doctor *doctor, ...)
 {
-	char *command = NULL;
-	size_t size;
-	FILE *to = check_allocation(open_memstream(&command, &size));
 	va_list args;
 
-	if (doctor->file) {
-		auto_free char *file = shell_quote(doctor->file);
-
-		fprintf(to, "CIB_file=%s ", file);
-	}
 	va_start(args, doctor);
-	for (const char *word = va_arg(args, const char *); word;) {
-		auto_free char *quoted = shell_quote(word);
-
-		word = va_arg(args, const char *);
-		fprintf(to, "%s%s", quoted, word ? " " : "");
-	}
+	doctor_shell(doctor, "%s%s",
+		doctor->file ? arena_printf("CIB_file=%s ", shell_word(doctor->file)) : "",
+		shell_line(args));
 	va_end(args);
-	if (fclose(to) != 0)
-		err(EXIT_REFUSED, "relevo");
-	doctor->findings[doctor->count - 1].command = command;
+}
+
+void doctor_set_property(struct doctor *doctor, const char *name, const char *value)
+{
+	doctor_command(doctor, "crm_attribute", "--name", name, "--update", value, NULL);
+}
+
+void doctor_set_parameter(
+	struct doctor *doctor, const char *id, const char *name, const char *value)
+{
+	doctor_command(doctor, "crm_resource", "--resource", id, "--set-parameter", name,
+		"--parameter-value", value, NULL);
+}
+
+void doctor_set_meta(struct doctor *doctor, const char *id, const char *name, const char *value)
+{
+	doctor_command(doctor, "crm_resource", "--resource", id, "--meta", "--set-parameter", name,
+		"--parameter-value", value, NULL);
+}
+
+void doctor_modify(struct doctor *doctor, const char *xml)
+{
+	doctor_command(doctor, "cibadmin", "--modify", "--xml-text", xml, NULL);
 }
 
 void doctor_shell(struct doctor *doctor, const char *format, ...)
@@ -93,20 +72,8 @@ void doctor_shell(struct doctor *doctor, const char *format, ...)
 	va_list args;
 
 	va_start(args, format);
-	doctor->findings[doctor->count - 1].command = format_text(format, args);
+	doctor->findings[doctor->count - 1].command = arena_vprintf(format, args);
 	va_end(args);
-}
-
-void doctor_forget(struct doctor *doctor)
-{
-	for (int i = 0; i < doctor->count; i++) {
-		free(doctor->findings[i].what);
-		free(doctor->findings[i].mend);
-		free(doctor->findings[i].command);
-	}
-	free(doctor->findings);
-	doctor->findings = NULL;
-	doctor->count = 0;
 }
 
 void doctor_suggest_join(struct doctor *doctor)
@@ -119,9 +86,7 @@ void doctor_suggest_join(struct doctor *doctor)
 		const char *name = xml_get(node, "uname");
 
 		if (strcmp(name, doctor->facts->node) != 0 && constraints_allow(guest, name)) {
-			auto_free char *quoted = shell_quote(name);
-
-			doctor_shell(doctor, "relevo join %s", quoted);
+			doctor_shell(doctor, "relevo join %s", shell_word(name));
 			return;
 		}
 	}

@@ -32,7 +32,7 @@ struct doctor_check {
 
 struct finding {
 	const struct doctor_check *check;
-	char *what, *mend, *command; /* `mend` and `command` may be NULL */
+	const char *what, *mend, *command; /* `mend` and `command` may be NULL */
 };
 
 struct doctor {
@@ -46,9 +46,6 @@ struct doctor {
 	struct finding *findings;
 	int count;
 };
-
-/* Makes room for one more element of an array, all zero, or ends the program. */
-void *doctor_add(void *array, int *count, size_t size);
 
 /* Adds a finding of the check that runs. */
 void doctor_find(struct doctor *doctor, const char *format, ...)
@@ -64,14 +61,18 @@ void doctor_advise(struct doctor *doctor, const char *format, ...)
  */
 void doctor_command(struct doctor *doctor, ...) __attribute__((sentinel));
 
-/* The same as a line for the shell. */
+/* The same for a cluster property, a resource's parameter or meta-attribute, and an element. */
+void doctor_set_property(struct doctor *doctor, const char *name, const char *value);
+void doctor_set_parameter(
+	struct doctor *doctor, const char *id, const char *name, const char *value);
+void doctor_set_meta(struct doctor *doctor, const char *id, const char *name, const char *value);
+void doctor_modify(struct doctor *doctor, const char *xml);
+
+/* Adds a line for the shell as the command. */
 void doctor_shell(struct doctor *doctor, const char *format, ...)
 	__attribute__((format(printf, 2, 3)));
 
 /* Adds the command that sets up again this node and another one of VMs. The cluster has a VM. */
 void doctor_suggest_join(struct doctor *doctor);
-
-/* Frees all findings. */
-void doctor_forget(struct doctor *doctor);
 
 #endif

@@ -51,7 +51,6 @@
 #include "verbs/doctor/doctor_certificates.h"
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_files.h"
-#include "verbs/doctor/doctor_findings.h"
 #include "verbs/doctor/doctor_hypervisor.h"
 #include "verbs/doctor/doctor_jobs.h"
 #include "verbs/doctor/doctor_links.h"
@@ -71,15 +70,12 @@
 #define SUM_LENGTH    64               /* of a SHA-256 digest in hexadecimal */
 #define SUM_COLUMN    (SUM_LENGTH + 2) /* the digest and the separator before the file name */
 
-static void add_skipped_check(struct doctor_facts *facts, const char *text)
-{
-	facts->gap = doctor_add(facts->gap, &facts->gaps, sizeof(*facts->gap));
-	snprintf(facts->gap[facts->gaps - 1], sizeof(*facts->gap), "%s", text);
-}
-
+/* Notes a check that has timed out or could not run, unless `text` is NULL. */
 static void add_failed_check(struct doctor_facts *facts, const char *text)
 {
-	add_skipped_check(facts, text);
+	if (!text)
+		return;
+	words_add(&facts->gaps, text);
 	facts->failed_checks++;
 }
 
@@ -96,14 +92,13 @@ static const xmlNode *next_allowed_here(const struct doctor_facts *facts, const 
 static void gather_firmware(
 	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
 {
-	auto_free const xmlNode **resources =
-		calloc((size_t)facts->guests + 1, sizeof(const xmlNode *));
-	auto_free unsigned char *found = NULL;
+	const xmlNode **resources = arena_alloc((size_t)facts->guests * sizeof(const xmlNode *));
+	const unsigned char *found;
 	bool is_complete = true;
 
-	for (int i = 0; resources && i < facts->guests; i++)
+	for (int i = 0; i < facts->guests; i++)
 		resources[i] = cib_find_primitive(cib, facts->guest[i].resource);
-	found = resources ? local_firmware_find(resources, facts->guests, deadline) : NULL;
+	found = arena_own(local_firmware_find(resources, facts->guests, deadline));
 	for (int i = 0; i < facts->guests; i++)
 		if (found && found[i] != LOCAL_FIRMWARE_UNKNOWN)
 			facts->guest[i].firmware = found[i];
@@ -117,33 +112,25 @@ static void gather_firmware(
 static void gather_guests(
 	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
 {
-	const xmlNode *node = NULL;
-
-	while ((node = next_allowed_here(facts, cib, node, guest_agents))) {
-		const char *file = hypervisor_resource_file(node);
-		struct doctor_guest *guest;
+	for (const xmlNode *node = NULL;
+		(node = next_allowed_here(facts, cib, node, guest_agents));) {
+		struct doctor_guest guest = { .resource = xml_get(node, "id"),
+			.file = hypervisor_resource_file(node) };
 		int r;
 
-		if (!*file || doctor_find_unmounted(cib, node, file))
+		if (!*guest.file || doctor_find_unmounted(cib, node, guest.file))
 			continue;
-		facts->guest = doctor_add(facts->guest, &facts->guests, sizeof(*guest));
-		guest = &facts->guest[facts->guests - 1];
-		guest->resource = xml_get(node, "id");
-		guest->file = file;
-		r = doctor_read_guest(guest, deadline);
-		if (r < 0) {
-			add_skipped_check(facts, guest->problem);
-			facts->failed_checks += r == -ETIMEDOUT;
-			facts->guests--;
-		}
+		r = doctor_read_guest(&guest, deadline);
+		if (r < 0)
+			words_add(&facts->gaps, guest.problem);
+		else
+			arena_append(facts->guest, facts->guests, guest);
+		facts->failed_checks += r == -ETIMEDOUT;
 	}
-	doctor_inspect_disks(facts->guest, facts->guests, deadline);
 	gather_firmware(facts, cib, deadline);
 	facts->guests_by_resource = key_table_new(facts->guests);
-	for (int i = 0; i < facts->guests; i++) {
+	for (int i = 0; i < facts->guests; i++)
 		key_table_add(facts->guests_by_resource, facts->guest[i].resource, i);
-		doctor_place_disks(&facts->guest[i], cib);
-	}
 }
 
 /* Adds DRBD's configuration from this file, or with "" from the default file. */
@@ -165,7 +152,7 @@ static void add_drbd(struct doctor_facts *facts, const char *file, const struct 
 			r < 0 ? "drbdadm is not installed" : child.first);
 		facts->drbd_file = file;
 	}
-	document = r == 0 && !child.status ? host_parse_drbd(text, size) : NULL;
+	document = r == 0 && !child.status ? arena_own_xml(host_parse_drbd(text, size)) : NULL;
 	if (!document)
 		return;
 	root = xmlDocGetRootElement(document);
@@ -176,42 +163,36 @@ static void add_drbd(struct doctor_facts *facts, const char *file, const struct 
 
 		host_name_floating(root, facts->node, addresses ? addresses : "");
 	}
-	if (!facts->drbd) {
+	if (facts->drbd)
+		xmlAddChild(
+			xmlDocGetRootElement(facts->drbd), xmlDocCopyNode(root, facts->drbd, 1));
+	else
 		facts->drbd = document;
-		return;
-	}
-	xmlAddChild(xmlDocGetRootElement(facts->drbd), xmlDocCopyNode(root, facts->drbd, 1));
-	xmlFreeDoc(document);
 }
 
 /* DRBD's configuration, in each file that a mirror names. */
 static void gather_drbd(
 	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
 {
-	const xmlNode *mirror = NULL;
+	struct words files = { 0 };
 
-	while ((mirror = next_allowed_here(facts, cib, mirror, mirror_agents))) {
-		const char *file = cib_parameter(mirror, "drbdconf");
-		const xmlNode *other = next_allowed_here(facts, cib, NULL, mirror_agents);
-
-		while (other != mirror && strcmp(cib_parameter(other, "drbdconf"), file) != 0)
-			other = next_allowed_here(facts, cib, other, mirror_agents);
-		if (other == mirror)
-			add_drbd(facts, file, deadline);
-	}
+	for (const xmlNode *mirror = NULL;
+		(mirror = next_allowed_here(facts, cib, mirror, mirror_agents));)
+		if (!words_contain(&files, cib_parameter(mirror, "drbdconf")))
+			words_add(&files, cib_parameter(mirror, "drbdconf"));
+	for (int i = 0; i < files.count; i++)
+		add_drbd(facts, files.word[i], deadline);
 	xml_freeze(facts->drbd);
 }
 
 /* UUID_JUST_CREATED of DRBD 8.4; the lowest bit is the role. */
 static bool has_no_generation(int minor, const struct deadline *deadline)
 {
-	char number[16];
-	const char *const argv[] = { "drbdsetup", "get-gi", number, NULL };
+	const char *const argv[] = { "drbdsetup", "get-gi", arena_printf("%d", minor), NULL };
 	struct child child = { .argv = argv };
 	auto_free char *text = NULL;
 	size_t size;
 
-	snprintf(number, sizeof(number), "%d", minor);
 	return child_capture(&child, deadline, 4096, &text, &size) == 0 && !child.status &&
 	       (strtoull(text, NULL, 16) | 1) == 5;
 }
@@ -227,11 +208,9 @@ static void gather_generation(struct doctor_facts *facts, const struct mirror *m
 	for (int i = 0; i < drbd->volumes; i++) {
 		if (!has_no_generation(drbd->minors[i], deadline))
 			continue;
-		facts->new_replica = doctor_add(
-			facts->new_replica, &facts->new_replicas, sizeof(*facts->new_replica));
-		facts->new_replica[facts->new_replicas - 1] =
-			(struct doctor_new_replica){ mirror->resource, file,
-				drbd->role == DRBD_PRIMARY };
+		arena_append(facts->new_replica, facts->new_replicas,
+			(struct doctor_new_replica){
+				mirror->resource, file, drbd->role == DRBD_PRIMARY });
 		return;
 	}
 }
@@ -263,20 +242,20 @@ static void gather_drbd_state(
 				continue;
 			snprintf(cut.peer, sizeof(cut.peer), "%s", peer->name);
 			snprintf(cut.state, sizeof(cut.state), "%s", peer->state);
-			facts->cut = doctor_add(facts->cut, &facts->cuts, sizeof(cut));
-			facts->cut[facts->cuts - 1] = cut;
+			arena_append(facts->cut, facts->cuts, cut);
 		}
 	}
 }
 
 static void gather_quorum(struct doctor_facts *facts, const struct deadline *deadline)
 {
-	char why[256], value[256];
+	const char *text;
+	char value[256];
 	size_t size;
 
-	if (doctor_read_file(COROSYNC_CONF, deadline, CONFIG_MAX, &facts->corosync_conf, &size, why,
-		    sizeof(why)) < 0)
+	if (doctor_read_file(COROSYNC_CONF, deadline, CONFIG_MAX, &text, &size) < 0)
 		return;
+	facts->corosync_conf = text;
 	corosync_conf_get(facts->corosync_conf, "quorum.two_node", value);
 	facts->two_node = atoi(value) == 1 ? KNOWN_YES : KNOWN_NO;
 }
@@ -299,21 +278,18 @@ static void gather_saved(
 	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
 {
 	struct deadline writing = deadline_slice(deadline, SAVE_TIME);
-	char why[256];
 
 	do {
-		auto_free char *text = NULL;
+		const char *text;
 		size_t size;
 		xmlDoc *saved;
 
-		if (doctor_read_file(
-			    SAVED_CIB, deadline, CONFIG_MAX, &text, &size, why, sizeof(why)) < 0)
+		if (doctor_read_file(SAVED_CIB, deadline, CONFIG_MAX, &text, &size) < 0)
 			return;
-		saved = xml_read(text, size);
+		saved = arena_own_xml(xml_read(text, size));
 		facts->cib_is_saved = saved && is_up_to_date(xmlDocGetRootElement(saved), cib)
 					      ? KNOWN_YES
 					      : KNOWN_NO;
-		xmlFreeDoc(saved);
 	} while (facts->cib_is_saved == KNOWN_NO && deadline_left(&writing) > 0 &&
 		 poll(NULL, 0, SAVE_INTERVAL) == 0);
 }
@@ -385,8 +361,7 @@ static void add_port(struct doctor_facts *facts, const char *node, int port)
 	for (int i = 0; i < facts->ports; i++)
 		if (facts->port[i].port == port && strcmp(facts->port[i].node, node) == 0)
 			return;
-	facts->port = doctor_add(facts->port, &facts->ports, sizeof(*facts->port));
-	facts->port[facts->ports - 1] = (struct doctor_port){ .node = node, .port = port };
+	arena_append(facts->port, facts->ports, (struct doctor_port){ .node = node, .port = port });
 }
 
 /*
@@ -452,7 +427,7 @@ static void gather_ports(struct doctor_facts *facts, const xmlNode *cib, const x
 	const struct deadline *deadline)
 {
 	const xmlNode *guest = NULL;
-	auto_free int *errors = NULL;
+	const int *errors;
 
 	while ((guest = next_allowed_here(facts, cib, guest, guest_agents)))
 		add_targets(facts, guest, monitor);
@@ -473,21 +448,16 @@ static struct replicated_files list_replicated_files(
 {
 	struct replicated_files list = { 0 };
 
-	for (int i = 0; i < facts->guests; i++) {
-		list.file = doctor_add(list.file, &list.count, sizeof(*list.file));
-		list.file[list.count - 1] =
+	for (int i = 0; i < facts->guests; i++)
+		arena_append(list.file, list.count,
 			(struct doctor_copy){ .resource = facts->guest[i].resource,
-				.file = facts->guest[i].file };
-	}
-	served_each (service, cib) {
-		if (!service.balancer || !served_has_host(&service, facts->node))
-			continue;
-		list.file = doctor_add(list.file, &list.count, sizeof(*list.file));
-		list.file[list.count - 1] =
-			(struct doctor_copy){ .resource = xml_get(service.balancer, "id"),
-				.file = service.file,
-				.service = service.name };
-	}
+				.file = facts->guest[i].file });
+	served_each (service, cib)
+		if (service.balancer && served_has_host(&service, facts->node))
+			arena_append(list.file, list.count,
+				(struct doctor_copy){ .resource = xml_get(service.balancer, "id"),
+					.file = service.file,
+					.service = service.name });
 	return list;
 }
 
@@ -555,8 +525,7 @@ static void compare_copies(struct doctor_facts *facts, const xmlNode *cib,
 			continue;
 		copy.node = there->host;
 		copy.missing = !remote;
-		facts->copy = doctor_add(facts->copy, &facts->copies, sizeof(copy));
-		facts->copy[facts->copies - 1] = copy;
+		arena_append(facts->copy, facts->copies, copy);
 	}
 	key_table_free(local_lines);
 	key_table_free(remote_lines);
@@ -576,11 +545,10 @@ static void gather_copies(struct doctor_facts *facts, const xmlNode *cib, const 
 {
 	struct host_call calls[PLAN_HOSTS] = { { .host = facts->node } };
 	const struct replicated_files list = list_replicated_files(facts, cib);
-	auto_free struct doctor_copy *owner = list.file;
 	const char *what = facts->guests ? "the VM definitions" : "the files of the services";
 	int count = 1;
 
-	if (geteuid() != 0 || !owner)
+	if (geteuid() != 0 || !list.count)
 		return;
 	status_each_node (node, monitor) {
 		if (!is_online_peer(facts, &node) || !needs_files(&list, cib, node.name))
@@ -588,8 +556,8 @@ static void gather_copies(struct doctor_facts *facts, const xmlNode *cib, const 
 		if (count < PLAN_HOSTS)
 			calls[count++].host = node.name;
 		else
-			add_skipped_check(facts, arena_printf("%s on '%s': run relevo doctor there",
-							 what, node.name));
+			words_add(&facts->gaps, arena_printf("%s on '%s': run relevo doctor there",
+							what, node.name));
 	}
 	if (count == 1 && list.count == facts->guests)
 		return;
@@ -601,9 +569,9 @@ static void gather_copies(struct doctor_facts *facts, const xmlNode *cib, const 
 			doctor_compare_sectors(facts, calls[i].host, deadline) == 0)
 			compare_copies(facts, cib, &list, &calls[0], &calls[i]);
 		else
-			add_skipped_check(
-				facts, arena_printf("%s on '%s': ssh fails, or is too slow", what,
-					       calls[i].host));
+			words_add(
+				&facts->gaps, arena_printf("%s on '%s': ssh fails, or is too slow",
+						      what, calls[i].host));
 	for (int i = 0; i < count; i++)
 		free(calls[i].text);
 }
@@ -622,31 +590,23 @@ static void gather_links(
 		if (!doctor_look_up_link(cib_parameter(node, "nic"), ip, deadline, &link) ||
 			(link.missing && doctor_makes_link(cib, node)))
 			continue;
-		facts->link = doctor_add(facts->link, &facts->links, sizeof(link));
-		facts->link[facts->links - 1] = link;
+		arena_append(facts->link, facts->links, link);
 	}
 }
 
 static void gather_agents(
 	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
 {
-	const xmlNode *node = NULL;
-
-	while ((node = cib_next_primitive(cib, node))) {
-		if (!constraints_allow(node, facts->node) || !doctor_may_ask(node, facts->node))
-			continue;
-		facts->agent = doctor_add(facts->agent, &facts->agents, sizeof(*facts->agent));
-		facts->agent[facts->agents - 1].primitive = node;
-	}
+	cib_each_primitive (node, cib)
+		if (constraints_allow(node, facts->node) && doctor_may_ask(node, facts->node))
+			arena_append(facts->agent, facts->agents,
+				(struct doctor_agent){ .primitive = node });
 	doctor_ask_agents(facts->agent, facts->agents, facts->node, deadline);
-	for (int i = 0; i < facts->agents; i++) {
-		char text[REASON_MAX];
-
-		snprintf(text, sizeof(text), "the parameters of '%s': its agent does not answer",
-			xml_get(facts->agent[i].primitive, "id"));
+	for (int i = 0; i < facts->agents; i++)
 		if (facts->agent[i].silent)
-			add_failed_check(facts, text);
-	}
+			add_failed_check(facts,
+				arena_printf("the parameters of '%s': its agent does not answer",
+					xml_get(facts->agent[i].primitive, "id")));
 }
 
 static void gather_shared(
@@ -656,7 +616,7 @@ static void gather_shared(
 
 	if (!open)
 		return;
-	add_skipped_check(facts,
+	words_add(&facts->gaps,
 		arena_printf("the shared storage, networks and files of VMs: %s", open->unchecked));
 	facts->failed_checks += open->is_late;
 }
@@ -665,7 +625,6 @@ void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *
 	const char *node, const char *validation_obstacle, const struct deadline *deadline)
 {
 	struct deadline first_part = deadline_part(deadline, 2), files;
-	const char *unchecked;
 
 	*ret = (struct doctor_facts){ .node = node };
 	gather_clock(ret);
@@ -676,21 +635,16 @@ void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *
 	gather_ringd(ret, &first_part);
 	if (!doctor_gather_ups(ret, &first_part))
 		add_failed_check(ret, "the UPS: upsmon.conf cannot be read");
-	if (next_allowed_here(ret, cib, NULL, guest_agents)) {
-		unchecked = doctor_gather_certificates(ret, &first_part);
-		if (unchecked)
-			add_failed_check(ret, unchecked);
-	}
-	unchecked = doctor_gather_service_certificates(ret, cib, &first_part);
-	if (unchecked)
-		add_failed_check(ret, unchecked);
-	/* The definitions may be on a network file system that hangs. */
+	if (next_allowed_here(ret, cib, NULL, guest_agents))
+		add_failed_check(ret, doctor_gather_certificates(ret, &first_part));
+	add_failed_check(ret, doctor_gather_service_certificates(ret, cib, &first_part));
+	/* The definitions and the disks may be on a network file system that hangs. */
 	files = deadline_part(&first_part, 2);
 	gather_guests(ret, cib, &files);
 	gather_drbd(ret, cib, &first_part);
-	doctor_name_drbd_disks(ret);
+	add_failed_check(ret, doctor_locate_disks(ret, cib, deadline_within_part(&first_part, 2)));
 	if (validation_obstacle)
-		add_skipped_check(ret, validation_obstacle);
+		words_add(&ret->gaps, validation_obstacle);
 	else
 		gather_agents(ret, cib, &first_part);
 	if (!monitor)
@@ -698,9 +652,7 @@ void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *
 	if (ret->corosync_conf && corosync_conf_has_qdevice(ret->corosync_conf) &&
 		!votes_ask(&ret->votes, deadline_within_part(deadline, 4)))
 		add_failed_check(ret, "the vote of the quorum device: Corosync does not answer");
-	unchecked = doctor_gather_storage(ret, cib, deadline_within_part(deadline, 4));
-	if (unchecked)
-		add_failed_check(ret, unchecked);
+	add_failed_check(ret, doctor_gather_storage(ret, cib, deadline_within_part(deadline, 4)));
 	if (ret->guests && !doctor_gather_hypervisor(ret, deadline_within_part(deadline, 4)))
 		add_failed_check(ret, "the hypervisor: xl does not answer");
 	gather_saved(ret, cib, &first_part);
@@ -709,29 +661,5 @@ void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *
 	gather_copies(ret, cib, monitor, deadline);
 	gather_ports(ret, cib, monitor, deadline);
 	gather_shared(ret, cib, deadline);
-	ret->old_connections = old_connections_query(cib);
-}
-
-void doctor_release(struct doctor_facts *facts)
-{
-	for (int i = 0; i < facts->guests; i++) {
-		free(facts->guest[i].autostart);
-		free(facts->guest[i].disk);
-	}
-	xml_free_frozen(facts->drbd);
-	key_table_free(facts->guests_by_resource);
-	free(facts->guest);
-	free(facts->link);
-	free(facts->path);
-	free(facts->port);
-	free(facts->cut);
-	free(facts->new_replica);
-	free(facts->agent);
-	free(facts->copy);
-	free(facts->mismatch);
-	free(facts->holder);
-	free(facts->certificate);
-	free(facts->gap);
-	free(facts->corosync_conf);
-	free(facts->old_connections);
+	ret->old_connections = arena_own(old_connections_query(cib));
 }

@@ -11,11 +11,10 @@
 /*
  * Gathers the facts that the CIB's resources need on this node. With crm_mon's output (NULL if the
  * CIB is not the live one) it also probes the other nodes' ports. `validation_obstacle` is why
- * agents must not run with this CIB's parameters, or NULL.
+ * agents must not run with this CIB's parameters, or NULL. The facts are in the arena, except
+ * for the table `guests_by_resource`.
  */
 void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *monitor,
 	const char *node, const char *validation_obstacle, const struct deadline *deadline);
-
-void doctor_release(struct doctor_facts *facts);
 
 #endif

@@ -23,14 +23,11 @@
 #include "drbd/drbd.h"
 #include "guest/drbd/drbd_config.h"
 #include "guest/vm_definition.h"
+#include "remote/disk_places.h"
+#include "remote/volume.h"
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
 #include "verbs/doctor/doctor_mirrors.h"
-
-static bool has_mirrors(const struct doctor *doctor)
-{
-	return cib_next_of_agent(doctor->cib, mirror_agents, NULL) != NULL;
-}
 
 /* Reports a disk that is on no DRBD resource, or on one that the VM's parameter lacks. */
 static void check_disk(
@@ -38,9 +35,9 @@ static void check_disk(
 {
 	const xmlNode *resource = cib_find_primitive(doctor->cib, guest->resource);
 	const char *mirrors = cib_parameter(resource, "mirrors");
-	char name[DRBD_NAME_MAX], list[4096];
+	const char *name = mirror_of_disk(doctor, disk);
 
-	if (!mirror_of_disk(doctor, disk, name)) {
+	if (!name) {
 		if (disk->shared || *cib_parameter(resource, "volume_group") ||
 			allow_list_local_host(resource) ||
 			drbd_config_backing(doctor->facts->drbd, doctor->facts->node, disk->path))
@@ -57,21 +54,18 @@ static void check_disk(
 	doctor_find(doctor,
 		"guest '%s' has a disk on DRBD resource '%s', which its parameter mirrors lacks",
 		guest->resource, name);
-	snprintf(list, sizeof(list), "%s %s", mirrors, name);
-	doctor_command(doctor, "crm_resource", "--resource", guest->resource, "--set-parameter",
-		"mirrors", "--parameter-value", list, NULL);
+	doctor_set_parameter(
+		doctor, guest->resource, "mirrors", arena_printf("%s %s", mirrors, name));
 }
 
 void check_guest_disks(struct doctor *doctor)
 {
-	for (int i = 0; doctor->facts && doctor->facts->drbd && has_mirrors(doctor) &&
-			i < doctor->facts->guests;
-		i++) {
-		const struct doctor_guest *guest = &doctor->facts->guest[i];
-
+	if (!doctor->facts || !doctor->facts->drbd ||
+		!cib_next_of_agent(doctor->cib, mirror_agents, NULL))
+		return;
+	for (doctor_each(guest, doctor->facts, guest, guests))
 		for (int disk = 0; disk < guest->disks; disk++)
 			check_disk(doctor, guest, &guest->disk[disk]);
-	}
 }
 
 /* Reports a disk that is the backing device of a DRBD resource. */
@@ -80,33 +74,28 @@ static void check_backing_disk(
 {
 	const xmlNode *volume =
 		drbd_config_backing(doctor->facts->drbd, doctor->facts->node, disk->path);
-	auto_free char *path = shell_quote(disk->path), *file = shell_quote(guest->file);
+	const char *path = shell_word(disk->path);
 
 	if (!volume)
 		return;
 	doctor_find(doctor, "guest '%s' writes to '%s', the backing device of DRBD resource '%s'",
-		guest->resource, disk->path, xml_get(volume->parent->parent, "name"));
+		guest->resource, disk->path, drbd_volume_resource(volume));
 	doctor_advise(doctor, "on each node, while the guest is stopped");
 	if (strcmp(path, disk->path) == 0)
 		doctor_shell(doctor, "sed -i 's|%s\\b|/dev/drbd%s|' %s", path,
-			xml_get(xml_child(volume, "device"), "minor"), file);
+			xml_get(xml_child(volume, "device"), "minor"), shell_word(guest->file));
 }
 
 void check_disk_below(struct doctor *doctor)
 {
-	for (int i = 0; doctor->facts && i < doctor->facts->guests; i++) {
-		const struct doctor_guest *guest = &doctor->facts->guest[i];
-
+	for (doctor_each(guest, doctor->facts, guest, guests))
 		for (int disk = 0; disk < guest->disks; disk++)
 			check_backing_disk(doctor, guest, &guest->disk[disk]);
-	}
 }
 
 void check_guest_file(struct doctor *doctor)
 {
-	for (int i = 0; doctor->facts && i < doctor->facts->guests; i++) {
-		const struct doctor_guest *guest = &doctor->facts->guest[i];
-
+	for (doctor_each(guest, doctor->facts, guest, guests)) {
 		if (!*guest->problem)
 			continue;
 		doctor_find(doctor, "guest '%s' cannot start on '%s': %s", guest->resource,
@@ -117,9 +106,7 @@ void check_guest_file(struct doctor *doctor)
 
 void check_guest_copies(struct doctor *doctor)
 {
-	for (int i = 0; doctor->facts && i < doctor->facts->copies; i++) {
-		const struct doctor_copy *copy = &doctor->facts->copy[i];
-
+	for (doctor_each(copy, doctor->facts, copy, copies)) {
 		if (copy->service)
 			continue;
 		doctor_find(doctor, "'%s' of guest '%s' %s '%s'", copy->file, copy->resource,
@@ -130,9 +117,7 @@ void check_guest_copies(struct doctor *doctor)
 
 void check_service_files(struct doctor *doctor)
 {
-	for (int i = 0; doctor->facts && i < doctor->facts->copies; i++) {
-		const struct doctor_copy *copy = &doctor->facts->copy[i];
-
+	for (doctor_each(copy, doctor->facts, copy, copies)) {
 		if (!copy->service)
 			continue;
 		doctor_find(doctor, "'%s' of service '%s' %s '%s'", copy->file, copy->service,
@@ -156,20 +141,19 @@ static bool share_mac_address(const xmlNode *one, const xmlNode *other, const ch
 	return false;
 }
 
-static bool is_same_disk(const struct doctor_disk *one, const struct doctor_disk *other)
+static bool is_same_disk(
+	struct disk_places *places, const struct doctor_disk *one, const struct doctor_disk *other)
 {
-	for (int i = 0; i < one->identities.count; i++)
-		if (words_contain(&other->identities, one->identities.word[i]))
-			return true;
-	return false;
+	return disk_places_overlap(places, one->path, other->path) ||
+	       strcmp(one->drbd_device, other->drbd_device) == 0;
 }
 
-static bool share_disk(
-	const struct doctor_guest *one, const struct doctor_guest *other, const char **ret)
+static bool share_disk(struct disk_places *places, const struct doctor_guest *one,
+	const struct doctor_guest *other, const char **ret)
 {
 	for (int i = 0; i < one->disks; i++)
 		for (int j = 0; j < other->disks; j++)
-			if (is_same_disk(&one->disk[i], &other->disk[j])) {
+			if (is_same_disk(places, &one->disk[i], &other->disk[j])) {
 				*ret = one->disk[i].path;
 				return true;
 			}
@@ -180,7 +164,7 @@ static bool share_disk(
 static void suggest_mac_address(
 	struct doctor *doctor, const struct doctor_guest *guest, const char *old)
 {
-	auto_free char *file = shell_quote(guest->file);
+	const char *file = shell_word(guest->file);
 	unsigned hash = 5381;
 
 	for (const char *at = guest->resource; *at; at++)
@@ -193,7 +177,7 @@ static void suggest_mac_address(
 static void compare_guests(
 	struct doctor *doctor, const struct doctor_guest *one, const struct doctor_guest *other)
 {
-	auto_free char *file = shell_quote(other->file);
+	const char *file = shell_word(other->file);
 	const char *same;
 
 	if (*one->uuid && strcmp(one->uuid, other->uuid) == 0) {
@@ -206,7 +190,7 @@ static void compare_guests(
 			"sed -i \"s|<uuid>.*</uuid>|<uuid>$(cat /proc/sys/kernel/random/uuid)</uuid>|\" %s",
 			file);
 	}
-	if (share_disk(one, other, &same)) {
+	if (share_disk(doctor->facts->places, one, other, &same)) {
 		doctor_find(doctor, "guests '%s' and '%s' both write to '%s'", one->resource,
 			other->resource, same);
 		doctor_advise(doctor, "give '%s' a disk of its own in '%s'", other->resource,
@@ -222,80 +206,76 @@ static void compare_guests(
 	}
 }
 
-/* Calls `visit` with each value that no two guests may share. */
-static void each_unique_value(
-	const struct doctor_guest *guest, void (*visit)(const char *value, void *data), void *data)
+/* Two disks can overlap only if they have one of these keys in common. */
+static void add_disk_keys(
+	struct words *keys, struct disk_places *places, const struct doctor_disk *disk)
 {
+	const struct disk_place *place = disk_place_of(places, disk->path);
+	const char *const names[] = { disk->drbd_device, place->path, place->real };
+	struct volume_id volume;
+
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
+		words_add(keys, volume_parse(names[i], &volume)
+					? arena_printf("%s/%s", volume.group, volume.name)
+					: names[i]);
+	if (!*place->key)
+		return;
+	words_add(keys, place->key);
+	/* A file may be behind a loop device by any of its names. */
+	if (places->containers && strstr(places->containers, place->is_block ? place->key : " /"))
+		words_add(keys, "nested");
+}
+
+/* The values that no two guests may share. */
+static struct words list_unique_values(
+	const struct doctor_facts *facts, const struct doctor_guest *guest)
+{
+	struct words values = { 0 };
+
 	if (*guest->uuid)
-		visit(guest->uuid, data);
+		words_add(&values, guest->uuid);
 	for (int i = 0; i < guest->disks; i++)
-		for (int j = 0; j < guest->disk[i].identities.count; j++)
-			visit(guest->disk[i].identities.word[j], data);
-	vm_each_device (nic, guest->domain, "interface") {
-		const char *address = xml_get(xml_child(nic.element, "mac"), "address");
+		add_disk_keys(&values, facts->places, &guest->disk[i]);
+	vm_each_device (nic, guest->domain, "interface")
+		if (*xml_get(xml_child(nic.element, "mac"), "address"))
+			words_add(&values, xml_get(xml_child(nic.element, "mac"), "address"));
+	return values;
+}
 
-		if (*address)
-			visit(address, data);
+/* The first guest after position `after` that may have one of these values. */
+static int next_twin(struct key_table *table, const struct words *values, int after)
+{
+	int first = KEY_TABLE_END;
+
+	for (int i = 0; i < values->count; i++) {
+		int next = key_table_next(table, values->word[i], after);
+
+		first = next < first ? next : first;
 	}
-}
-
-struct twin_search {
-	struct key_table *table;
-	int position; /* the guest that is added, or after which the search continues */
-	int next;     /* the first candidate after `position` */
-};
-
-static void add_value(const char *value, void *data)
-{
-	const struct twin_search *search = data;
-
-	key_table_add(search->table, value, search->position);
-}
-
-static void look_up_value(const char *value, void *data)
-{
-	struct twin_search *search = data;
-	int next = key_table_next(search->table, value, search->position);
-
-	if (next < search->next)
-		search->next = next;
-}
-
-/* The first guest after position `after` that may share a value with this guest. */
-static int next_twin(struct key_table *table, const struct doctor_guest *guest, int after)
-{
-	struct twin_search search = { .table = table, .position = after, .next = KEY_TABLE_END };
-
-	each_unique_value(guest, look_up_value, &search);
-	return search.next;
+	return first;
 }
 
 void check_guest_twins(struct doctor *doctor)
 {
 	const struct doctor_facts *facts = doctor->facts;
-	struct key_table *table;
+	int count = facts ? facts->guests : 0;
+	struct words *values = arena_alloc((size_t)count * sizeof(*values));
+	struct key_table *table = key_table_new(6 * count);
 
-	if (!facts)
-		return;
-	table = key_table_new(3 * facts->guests);
-	for (int i = 0; i < facts->guests; i++)
-		each_unique_value(&facts->guest[i], add_value,
-			&(struct twin_search){ .table = table, .position = i });
-	for (int i = 0; i < facts->guests; i++) {
-		const struct doctor_guest *guest = &facts->guest[i];
-
-		for (int j = next_twin(table, guest, i); j < facts->guests;
-			j = next_twin(table, guest, j))
-			compare_guests(doctor, guest, &facts->guest[j]);
+	for (int i = 0; i < count; i++) {
+		values[i] = list_unique_values(facts, &facts->guest[i]);
+		for (int j = 0; j < values[i].count; j++)
+			key_table_add(table, values[i].word[j], i);
 	}
+	for (int i = 0; i < count; i++)
+		for (int j = i; (j = next_twin(table, &values[i], j)) < count;)
+			compare_guests(doctor, &facts->guest[i], &facts->guest[j]);
 	key_table_free(table);
 }
 
 void check_autostart(struct doctor *doctor)
 {
-	for (int i = 0; doctor->facts && i < doctor->facts->guests; i++) {
-		const struct doctor_guest *guest = &doctor->facts->guest[i];
-
+	for (doctor_each(guest, doctor->facts, guest, guests)) {
 		if (!guest->autostart)
 			continue;
 		doctor_find(doctor, "'%s' is also started when '%s' boots, without the cluster",
@@ -322,8 +302,7 @@ static bool is_explained(const struct doctor_facts *facts, const char *resource)
 
 void check_agents(struct doctor *doctor)
 {
-	for (int i = 0; doctor->facts && i < doctor->facts->agents; i++) {
-		const struct doctor_agent *agent = &doctor->facts->agent[i];
+	for (doctor_each(agent, doctor->facts, agent, agents)) {
 		const char *id = xml_get(agent->primitive, "id");
 
 		if (!*agent->problem || is_explained(doctor->facts, id))
@@ -341,8 +320,7 @@ void check_agents(struct doctor *doctor)
  */
 void check_guest_cpu(struct doctor *doctor)
 {
-	for (int i = 0; doctor->facts && i < doctor->facts->guests; i++) {
-		const struct doctor_guest *guest = &doctor->facts->guest[i];
+	for (doctor_each(guest, doctor->facts, guest, guests)) {
 		const xmlNode *domain = guest->domain;
 		const xmlNode *cpu = xml_child(domain, "cpu"), *model = xml_child(cpu, "model");
 		bool is_custom = !*xml_get(cpu, "mode") || xml_is(cpu, "mode", "custom");
@@ -359,9 +337,7 @@ void check_guest_cpu(struct doctor *doctor)
 
 void check_disk_mode(struct doctor *doctor)
 {
-	for (int i = 0; doctor->facts && i < doctor->facts->guests; i++) {
-		const struct doctor_guest *guest = &doctor->facts->guest[i];
-
+	for (doctor_each(guest, doctor->facts, guest, guests)) {
 		for (int j = 0; j < guest->disks; j++) {
 			if (!guest->disk[j].is_public)
 				continue;
@@ -374,9 +350,7 @@ void check_disk_mode(struct doctor *doctor)
 
 void check_guest_firmware(struct doctor *doctor)
 {
-	for (int i = 0; doctor->facts && i < doctor->facts->guests; i++) {
-		const struct doctor_guest *guest = &doctor->facts->guest[i];
-
+	for (doctor_each(guest, doctor->facts, guest, guests)) {
 		if (guest->firmware == LOCAL_FIRMWARE_NONE ||
 			allow_list_local_host(cib_find_primitive(doctor->cib, guest->resource)))
 			continue;
@@ -395,12 +369,8 @@ void check_guest_firmware(struct doctor *doctor)
 static void check_protocols(struct doctor *doctor, const struct doctor_guest *guest)
 {
 	struct words resources = { 0 };
-	char name[DRBD_NAME_MAX];
 
-	for (int i = 0; i < guest->disks; i++)
-		if (mirror_of_disk(doctor, &guest->disk[i], name) &&
-			!words_contain(&resources, name))
-			words_add(&resources, arena_printf("%s", name));
+	add_mirrors_of_disks(&resources, doctor, guest);
 	for (int i = 0; resources.count > 1 && i < resources.count; i++) {
 		const xmlNode *resource = drbd_config_find(doctor->facts->drbd, resources.word[i]);
 

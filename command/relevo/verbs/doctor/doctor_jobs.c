@@ -14,6 +14,7 @@
 
 #include "base/deadline.h"
 #include "base/parallel.h"
+#include "cli/arena.h"
 #include "cli/message.h"
 
 struct progress {
@@ -57,11 +58,9 @@ void *doctor_run_jobs(void (*job)(const void *data, int number, void *result), c
 {
 	static const char *const no_guards[PARALLEL_MAX];
 	size_t progress_size = sizeof(struct progress) + (size_t)count * sizeof(atomic_bool);
-	char *results = calloc((size_t)count + 1, size), unused[PARALLEL_MAX];
+	char *results = arena_alloc((size_t)count * size), unused[PARALLEL_MAX];
 	int errors[PARALLEL_MAX];
 
-	if (!results)
-		err(EXIT_REFUSED, "relevo");
 	if (count == 0)
 		return results;
 	queue.job = job;

@@ -9,7 +9,7 @@
 
 /*
  * Calls `job` for the numbers 0 to count-1. Each call fills a result of `size` bytes. Returns the
- * array of results, for free(). The result of a job that did not finish in time is all zeros. A
+ * array of results, in the arena. The result of a job that did not finish in time is all zeros. A
  * worker runs one job after another, so a job must not depend on what an earlier one has changed.
  */
 void *doctor_run_jobs(void (*job)(const void *data, int number, void *result), const void *data,

@@ -19,6 +19,7 @@
 #include "base/file.h"
 #include "base/value.h"
 #include "cib/cib.h"
+#include "cli/arena.h"
 #include "cluster/constraints.h"
 #include "net/address.h"
 #include "net/link.h"
@@ -93,10 +94,10 @@ static bool read_settings(
 /* True if networkd leaves addresses of others alone on a link with this .network file. */
 static bool networkd_keeps(const char *path)
 {
-	char pattern[512], value[VALUE] = "";
+	const char *pattern = arena_printf(SYSTEMD "network/%s.d/*.conf", strrchr(path, '/') + 1);
+	char value[VALUE] = "";
 	bool keeps = false;
 
-	snprintf(pattern, sizeof(pattern), SYSTEMD "network/%s.d/*.conf", strrchr(path, '/') + 1);
 	if (!read_settings(pattern, "Network]", "KeepConfiguration", value) &&
 		!read_setting(path, "Network]", "KeepConfiguration", value) &&
 		!read_settings(SYSTEMD "networkd.conf{,.d/*.conf}", "Network]", "KeepConfiguration",
@@ -137,17 +138,15 @@ static bool manager_keeps(const char *link)
 /* Finds the network manager that would remove a foreign address from the link. */
 static void find_manager(const struct link *link, struct doctor_link *ret)
 {
-	char state[64], value[VALUE];
+	char value[VALUE];
 
-	snprintf(state, sizeof(state), FILES_OF, link->index);
-	if (read_setting(state, "", "NETWORK_FILE", value) && *value == '/' &&
-		!networkd_keeps(value)) {
+	if (read_setting(arena_printf(FILES_OF, link->index), "", "NETWORK_FILE", value) &&
+		*value == '/' && !networkd_keeps(value)) {
 		ret->manager = MANAGER_NETWORKD;
 		snprintf(ret->file, sizeof(ret->file), "%s", strrchr(value, '/') + 1);
 	}
-	snprintf(state, sizeof(state), DEVICE_OF, link->index);
-	if (read_setting(state, "device", "managed", value) && strcmp(value, "true") == 0 &&
-		!manager_keeps(link->name))
+	if (read_setting(arena_printf(DEVICE_OF, link->index), "device", "managed", value) &&
+		strcmp(value, "true") == 0 && !manager_keeps(link->name))
 		ret->manager = MANAGER_NETWORK_MANAGER;
 }
 
@@ -231,13 +230,10 @@ static bool doctor_read_path(const char *line, struct doctor_path *path)
 static bool doctor_path_address(
 	const char *map, const struct doctor_path *path, char *address, size_t size)
 {
-	char key[64], mark[32];
-	const char *at, *end;
+	const char *mark = arena_printf("r(%d) ip(", path->link);
+	const char *at = strstr(map, arena_printf("runtime.members.%d.ip ", path->node));
+	const char *end = at ? strchrnul(at, '\n') : NULL;
 
-	snprintf(key, sizeof(key), "runtime.members.%d.ip ", path->node);
-	snprintf(mark, sizeof(mark), "r(%d) ip(", path->link);
-	at = strstr(map, key);
-	end = at ? strchrnul(at, '\n') : NULL;
 	at = at ? memmem(at, (size_t)(end - at), mark, strlen(mark)) : NULL;
 	if (!at)
 		return false;
@@ -303,7 +299,6 @@ void doctor_gather_paths(struct doctor_facts *facts, const struct deadline *dead
 			continue;
 		if (doctor_path_address(map, &path, address, sizeof(address)))
 			path.own_mtu = doctor_own_mtu(address, deadline);
-		facts->path = doctor_add(facts->path, &facts->paths, sizeof(path));
-		facts->path[facts->paths - 1] = path;
+		arena_append(facts->path, facts->paths, path);
 	}
 }

@@ -17,7 +17,6 @@
 #include "cli/arena.h"
 #include "cli/words.h"
 #include "cluster/constraints.h"
-#include "cluster/history.h"
 #include "cluster/node_status.h"
 #include "cluster/replica_state.h"
 #include "drbd/drbd.h"
@@ -25,18 +24,27 @@
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
 
-bool mirror_of_disk(
-	const struct doctor *doctor, const struct doctor_disk *disk, char ret[DRBD_NAME_MAX])
+const char *mirror_of_disk(const struct doctor *doctor, const struct doctor_disk *disk)
 {
+	char name[DRBD_NAME_MAX];
 	const xmlNode *volume;
 
-	if (sscanf(disk->path, "/dev/drbd/by-res/%127[^/]", ret) == 1)
-		return true;
+	if (sscanf(disk->path, "/dev/drbd/by-res/%127[^/]", name) == 1)
+		return arena_printf("%s", name);
 	volume = drbd_config_device(
 		doctor->facts->drbd, doctor->facts->node, disk->path, disk->minor);
-	if (volume)
-		snprintf(ret, DRBD_NAME_MAX, "%s", drbd_volume_resource(volume));
-	return volume != NULL;
+	return volume ? drbd_volume_resource(volume) : NULL;
+}
+
+void add_mirrors_of_disks(
+	struct words *names, const struct doctor *doctor, const struct doctor_guest *guest)
+{
+	for (int i = 0; guest && i < guest->disks; i++) {
+		const char *name = mirror_of_disk(doctor, &guest->disk[i]);
+
+		if (name && !words_contain(names, name))
+			words_add(names, name);
+	}
 }
 
 /* The guest as this node has it, or NULL. */
@@ -55,33 +63,23 @@ static const struct doctor_guest *find_guest(const struct doctor *doctor, const 
  * Calls `each` once for every mirror that a guest's parameter `mirrors` names, or that is below one
  * of its disks on this node. `mirror` is its primitive, or NULL.
  */
-static void mirror_each(struct doctor *doctor, const xmlNode *guest,
-	void (*each)(struct doctor *doctor, const xmlNode *guest, const char *name,
-		const xmlNode *mirror))
-{
-	const struct doctor_guest *here = find_guest(doctor, guest);
-	struct words names = { 0 };
-	char name[DRBD_NAME_MAX];
-	int length;
-
-	for (const char *at = cib_parameter(guest, "mirrors");
-		sscanf(at, " %127s%n", name, &length) == 1; at += length)
-		words_add(&names, arena_printf("%s", name));
-	for (int i = 0; here && i < here->disks; i++)
-		if (mirror_of_disk(doctor, &here->disk[i], name) && !words_contain(&names, name))
-			words_add(&names, arena_printf("%s", name));
-	for (int i = 0; i < names.count; i++)
-		each(doctor, guest, names.word[i], cib_find_mirror(doctor->cib, names.word[i]));
-}
-
-/* The same for all guests. */
 static void mirror_each_guest(
 	struct doctor *doctor, void (*each)(struct doctor *doctor, const xmlNode *guest,
 				       const char *name, const xmlNode *mirror))
 {
-	cib_each_primitive (node, doctor->cib)
-		if (cib_is_agent(node, guest_agents))
-			mirror_each(doctor, node, each);
+	cib_each_of_agent (guest, doctor->cib, guest_agents) {
+		struct words names = { 0 };
+		char name[DRBD_NAME_MAX];
+		int length;
+
+		for (const char *at = cib_parameter(guest, "mirrors");
+			sscanf(at, " %127s%n", name, &length) == 1; at += length)
+			words_add(&names, arena_printf("%s", name));
+		add_mirrors_of_disks(&names, doctor, find_guest(doctor, guest));
+		for (int i = 0; i < names.count; i++)
+			each(doctor, guest, names.word[i],
+				cib_find_mirror(doctor->cib, names.word[i]));
+	}
 }
 
 static void find_missing(
@@ -116,14 +114,14 @@ static const char *top_id(const xmlNode *resource)
 static void find_unordered(
 	struct doctor *doctor, const xmlNode *guest, const char *name, const xmlNode *mirror)
 {
-	char xml[1024];
+	const char *xml;
 
 	(void)name;
 	if (!mirror || constraints_order(mirror, guest))
 		return;
 	doctor_find(doctor, "guest '%s' does not wait for its DRBD resource '%s'",
 		xml_get(guest, "id"), top_id(mirror));
-	snprintf(xml, sizeof(xml),
+	xml = arena_printf(
 		"<rsc_order id=\"%s-waits-for-%s\" first=\"%s\" then=\"%s\" kind=\"Mandatory\"%s/>",
 		top_id(guest), top_id(mirror), top_id(mirror), top_id(guest),
 		cib_is_promotable(cib_clone(mirror))
@@ -141,7 +139,7 @@ void check_mirror_order(struct doctor *doctor)
 static void find_uncolocated(
 	struct doctor *doctor, const xmlNode *guest, const char *name, const xmlNode *mirror)
 {
-	char xml[1024], role[64] = "";
+	const char *xml, *role = "";
 
 	(void)name;
 	if (!mirror || constraints_join(guest, mirror))
@@ -149,8 +147,8 @@ static void find_uncolocated(
 	doctor_find(doctor, "guest '%s' may run where its DRBD resource '%s' does not",
 		xml_get(guest, "id"), top_id(mirror));
 	if (cib_is_promotable(cib_clone(mirror)))
-		snprintf(role, sizeof(role), " with-rsc-role=\"%s\"", promoted_role_name(doctor));
-	snprintf(xml, sizeof(xml),
+		role = arena_printf(" with-rsc-role=\"%s\"", promoted_role_name(doctor));
+	xml = arena_printf(
 		"<rsc_colocation id=\"%s-is-with-%s\" rsc=\"%s\" with-rsc=\"%s\"%s score=\"INFINITY\"/>",
 		top_id(guest), top_id(mirror), top_id(guest), top_id(mirror), role);
 	doctor_command(
@@ -170,16 +168,12 @@ static void find_influence(
 	const char *most = cib_option(clone, "meta_attributes", "clone-max");
 	const xmlNode *constraints = xml_child(cib_configuration(doctor->cib), "constraints");
 	const char *critical = cib_meta(guest, "critical");
-	int nodes = 0;
 
-	cib_each_node (node, doctor->cib)
-		nodes++;
-	if (!most || cib_score(most) >= nodes || cib_is_promotable(clone))
+	if (!most || cib_score(most) >= cib_count_nodes(doctor->cib) || cib_is_promotable(clone))
 		return;
 	xml_each (node, constraints, "rsc_colocation") {
 		const char *influence =
 			*xml_get(node, "influence") ? xml_get(node, "influence") : critical;
-		char xml[512];
 
 		if (!xml_is(node, "rsc", top_id(guest)) ||
 			!xml_is(node, "with-rsc", top_id(mirror)) ||
@@ -187,14 +181,12 @@ static void find_influence(
 			continue;
 		doctor_find(doctor, "the failures of guest '%s' can restart its DRBD resource '%s'",
 			top_id(guest), name);
-		snprintf(xml, sizeof(xml), "<rsc_colocation id=\"%s\" influence=\"false\"/>",
-			xml_get(node, "id"));
 		if (cib_schema_is_2_1(doctor->cib, true))
-			doctor_command(doctor, "cibadmin", "--modify", "--xml-text", xml, NULL);
+			doctor_modify(doctor,
+				arena_printf("<rsc_colocation id=\"%s\" influence=\"false\"/>",
+					xml_get(node, "id")));
 		else
-			doctor_command(doctor, "crm_resource", "--resource", top_id(guest),
-				"--meta", "--set-parameter", "critical", "--parameter-value",
-				"false", NULL);
+			doctor_set_meta(doctor, top_id(guest), "critical", "false");
 	}
 }
 
@@ -224,13 +216,11 @@ static const xmlNode *find_promotable(const struct doctor *doctor, const char *i
 static void report_missing_role(
 	struct doctor *doctor, const xmlNode *constraint, const char *name, const char *value)
 {
-	char xml[512];
-
 	doctor_find(doctor, "constraint '%s' also applies to a DRBD resource that is not promoted",
 		xml_get(constraint, "id"));
-	snprintf(xml, sizeof(xml), "<%s id=\"%s\" %s=\"%s\"/>", (const char *)constraint->name,
-		xml_get(constraint, "id"), name, value);
-	doctor_command(doctor, "cibadmin", "--modify", "--xml-text", xml, NULL);
+	doctor_modify(
+		doctor, arena_printf("<%s id=\"%s\" %s=\"%s\"/>", (const char *)constraint->name,
+				xml_get(constraint, "id"), name, value));
 }
 
 void check_promoted_role(struct doctor *doctor)
@@ -261,27 +251,23 @@ static void find_wrong_clone(
 		doctor_find(doctor,
 			"guest '%s' promotes its DRBD resource, and so does the clone '%s'", id,
 			xml_get(clone, "id"));
-		doctor_command(doctor, "crm_resource", "--resource", xml_get(clone, "id"), "--meta",
-			"--set-parameter", "promotable", "--parameter-value", "false", NULL);
+		doctor_set_meta(doctor, xml_get(clone, "id"), "promotable", "false");
 	}
 	if (strcmp(cib_parameter(mirror, "role_by"), "consumer") != 0) {
 		doctor_find(doctor,
 			"guest '%s' promotes its DRBD resource '%s', which has no role_by=consumer",
 			id, xml_get(mirror, "id"));
-		doctor_command(doctor, "crm_resource", "--resource", xml_get(mirror, "id"),
-			"--set-parameter", "role_by", "--parameter-value", "consumer", NULL);
+		doctor_set_parameter(doctor, xml_get(mirror, "id"), "role_by", "consumer");
 	}
 }
 
 void check_mirror_clone(struct doctor *doctor)
 {
-	const xmlNode *node = NULL;
-
 	mirror_each_guest(doctor, find_wrong_clone);
-	while ((node = cib_next_primitive(doctor->cib, node))) {
+	cib_each_of_agent (node, doctor->cib, mirror_agents) {
 		const char *id = xml_get(node, "id");
 
-		if (!cib_is_agent(node, mirror_agents) || cib_clone(node))
+		if (cib_clone(node))
 			continue;
 		doctor_find(
 			doctor, "DRBD resource '%s' is in no clone, and so on one node alone", id);
@@ -331,8 +317,7 @@ void check_live_move(struct doctor *doctor)
 			"give '%s' the parameter mirrors=%s, and the DRBD resource role_by=consumer in a plain "
 			"clone; the command only disables live migration",
 			id, cib_parameter(mirror, "drbd_resource"));
-		doctor_command(doctor, "crm_resource", "--resource", id, "--meta",
-			"--set-parameter", "allow-migrate", "--parameter-value", "false", NULL);
+		doctor_set_meta(doctor, id, "allow-migrate", "false");
 	}
 }
 
@@ -347,9 +332,8 @@ static const xmlNode *find_fence_constraint(const xmlNode *cib, const char *reso
 	static const struct xml_index by_prefix = { .child_name = "rsc_location",
 		.add_keys = add_id_prefixes };
 	const xmlNode *constraints = xml_child(cib_configuration(cib), "constraints");
-	char prefix[64 + DRBD_NAME_MAX];
+	const char *prefix = arena_printf("drbd-fence-by-handler-%s", resource);
 
-	snprintf(prefix, sizeof(prefix), "drbd-fence-by-handler-%s", resource);
 	xml_each_candidate (location, &by_prefix, constraints, prefix) {
 		const char *id = xml_get(location, "id");
 
@@ -379,17 +363,14 @@ void check_left_fence(struct doctor *doctor)
 /* The mirror agent publishes this in a node attribute. */
 void check_only_copy(struct doctor *doctor)
 {
-	for (const xmlNode *mirror = cib_next_primitive(doctor->cib, NULL);
-		mirror && status_all_online(doctor->monitor);
-		mirror = cib_next_primitive(doctor->cib, mirror)) {
+	if (!status_all_online(doctor->monitor))
+		return;
+	cib_each_of_agent (mirror, doctor->cib, mirror_agents) {
 		const char *resource = cib_parameter(mirror, "drbd_resource");
-		const xmlNode *node = NULL;
-		char name[64 + DRBD_NAME_MAX];
 
-		snprintf(name, sizeof(name), "mirror-%.127s-only-copy", resource);
-		while (cib_is_agent(mirror, mirror_agents) &&
-			(node = cib_next_node(doctor->cib, node))) {
-			if (!history_attribute(doctor->cib, xml_get(node, "uname"), name))
+		cib_each_node (node, doctor->cib) {
+			if (!replica_attribute(
+				    doctor->cib, xml_get(node, "uname"), resource, "only-copy"))
 				continue;
 			if (split_brain_is_published(doctor->cib, resource)) {
 				doctor_find(doctor,
@@ -400,8 +381,7 @@ void check_only_copy(struct doctor *doctor)
 					resource);
 				break;
 			}
-			doctor_find(doctor, "%s's only UpToDate replica is on '%s'", resource,
-				xml_get(node, "uname"));
+			doctor_find(doctor, LAST_REPLICA_FORMAT, resource, xml_get(node, "uname"));
 			doctor_advise(doctor,
 				"leave '%s' on until another replica is in sync: relevo status shows the progress",
 				xml_get(node, "uname"));

@@ -5,7 +5,7 @@
 
 #include <stdbool.h>
 
-#include "drbd/drbd.h"
+#include "cli/words.h"
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
 
@@ -20,8 +20,11 @@ void check_live_move(struct doctor *doctor);
 void check_left_fence(struct doctor *doctor);
 void check_only_copy(struct doctor *doctor);
 
-/* The name of the DRBD resource that a guest's disk is on, by its device; false: on none. */
-bool mirror_of_disk(
-	const struct doctor *doctor, const struct doctor_disk *disk, char ret[DRBD_NAME_MAX]);
+/* The name of the DRBD resource that a guest's disk is on, by its device; or NULL. */
+const char *mirror_of_disk(const struct doctor *doctor, const struct doctor_disk *disk);
+
+/* Adds those names for all disks of a guest, which may be NULL, unless the list has them. */
+void add_mirrors_of_disks(
+	struct words *names, const struct doctor *doctor, const struct doctor_guest *guest);
 
 #endif

@@ -9,7 +9,6 @@
 #include <string.h>
 #include <time.h>
 
-#include "base/cleanup.h"
 #include "base/value.h"
 #include "base/xml.h"
 #include "cib/cib.h"
@@ -36,9 +35,8 @@
 
 void check_address_link(struct doctor *doctor)
 {
-	for (int i = 0; doctor->facts && i < doctor->facts->links; i++) {
-		const struct doctor_link *link = &doctor->facts->link[i];
-		auto_free char *name = shell_quote(link->name);
+	for (doctor_each(link, doctor->facts, link, links)) {
+		const char *name = shell_word(link->name);
 
 		if (!*link->problem)
 			continue;
@@ -63,7 +61,7 @@ void check_address_link(struct doctor *doctor)
 static void advise_keeping_address(struct doctor *doctor, const struct doctor_link *link)
 {
 	if (link->manager == MANAGER_NETWORKD) {
-		auto_free char *folder = shell_quote(link->file);
+		const char *folder = shell_word(link->file);
 
 		doctor_advise(doctor,
 			"KeepConfiguration=static for the link, also where netplan has written '%s'. It "
@@ -108,11 +106,8 @@ void check_address_left(struct doctor *doctor)
 {
 	const char *reports = doctor->facts ? doctor->facts->old_connections : NULL;
 
-	for (const xmlNode *address = cib_next_primitive(doctor->cib, NULL); address;
-		address = cib_next_primitive(doctor->cib, address)) {
-		const xmlNode *node = NULL;
-
-		while ((node = cib_next_node(doctor->cib, node))) {
+	cib_each_primitive (address, doctor->cib) {
+		cib_each_node (node, doctor->cib) {
 			const char *node_name = xml_get(node, "uname");
 			long left = old_connections_count(
 				reports, doctor->cib, xml_get(address, "id"), node_name);
@@ -215,11 +210,9 @@ void check_saved(struct doctor *doctor)
 /* The latest time that a node has written into its history, by its own clock. */
 static long latest_result(const xmlNode *state)
 {
-	const xmlNode *resource =
-		xml_child(xml_child(xml_child(state, "lrm"), "lrm_resources"), "lrm_resource");
 	long latest = 0, time;
 
-	for (; resource; resource = xml_next(resource, "lrm_resource"))
+	xml_each (resource, xml_child(xml_child(state, "lrm"), "lrm_resources"), "lrm_resource")
 		xml_each (result, resource, "lrm_rsc_op")
 			if (value_integer(xml_get(result, "last-rc-change"), &time) == 0 &&
 				time > latest)
@@ -281,9 +274,7 @@ void check_versions(struct doctor *doctor)
 
 void check_ports(struct doctor *doctor)
 {
-	for (int i = 0; doctor->facts && i < doctor->facts->ports; i++) {
-		const struct doctor_port *port = &doctor->facts->port[i];
-
+	for (doctor_each(port, doctor->facts, port, ports)) {
 		if (!port->error)
 			continue;
 		doctor_find(doctor, "'%s' does not answer '%s' on TCP port %d: %s", port->node,
@@ -299,13 +290,13 @@ void check_ports(struct doctor *doctor)
 
 void check_ringd(struct doctor *doctor)
 {
-	const xmlNode *guest = cib_next_primitive(doctor->cib, NULL);
+	const xmlNode *guest = cib_next_of_agent(doctor->cib, guest_agents, NULL);
 
 	if (!doctor->facts || doctor->facts->ringd_runs != KNOWN_NO)
 		return;
-	while (guest && !(cib_is_agent(guest, guest_agents) && *cib_parameter(guest, "mirrors") &&
+	while (guest && !(*cib_parameter(guest, "mirrors") &&
 				constraints_allow(guest, doctor->facts->node)))
-		guest = cib_next_primitive(doctor->cib, guest);
+		guest = cib_next_of_agent(doctor->cib, guest_agents, guest);
 	if (!guest)
 		return;
 	doctor_find(doctor, "ringd does not run on '%s'", doctor->facts->node);
@@ -318,7 +309,7 @@ void check_device_vote(struct doctor *doctor)
 
 	for (int i = 0; votes && i < votes->count; i++) {
 		const char *name = node_name_by_id(doctor, (int)votes->node[i].id);
-		auto_free char *quoted = shell_quote(name);
+		const char *quoted = shell_word(name);
 
 		if (!votes_lacks_device(votes, votes->node[i].id))
 			continue;

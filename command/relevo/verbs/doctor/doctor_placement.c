@@ -8,7 +8,6 @@
 
 #include "base/xml.h"
 #include "cib/cib.h"
-#include "cli/arena.h"
 #include "cli/words.h"
 #include "cluster/allow_list.h"
 #include "cluster/constraints.h"
@@ -18,16 +17,6 @@
 #include "verbs/doctor/doctor_facts.h"
 
 #define NAMES_SHOWN 6
-
-static const char *list_names(const struct words *names)
-{
-	const struct words first = { names->word, NAMES_SHOWN };
-
-	return names->count <= NAMES_SHOWN
-		       ? words_join(names, ", ")
-		       : arena_printf("%s and %d more", words_join(&first, ", "),
-				 names->count - NAMES_SHOWN);
-}
 
 /* In a pair, a missing definition is no consequence of a missing allow list. */
 static void add_if_unlisted(const struct doctor *doctor, const char *resource, struct words *list)
@@ -57,7 +46,7 @@ void check_allow_lists(struct doctor *doctor)
 		if (!vms.count)
 			continue;
 		doctor_find(doctor, "no allow list keeps %s off '%s', which lacks the definition",
-			list_names(&vms), host);
+			words_summarize(&vms, NAMES_SHOWN), host);
 		doctor_advise(doctor,
 			"on a host that has the definition, this writes the allow lists while the VMs run");
 		doctor_command(doctor, "relevo", "join", host, NULL);
@@ -80,7 +69,7 @@ void check_pool_hosts(struct doctor *doctor)
 		if (!vms.count)
 			continue;
 		doctor_find(doctor, "the allow list of %s lacks '%s', a host of the same zone",
-			list_names(&vms), host);
+			words_summarize(&vms, NAMES_SHOWN), host);
 		doctor_advise(doctor, "this prepares the host and adds it, while the VMs run");
 		doctor_command(doctor, "relevo", "join", host, NULL);
 	}
@@ -145,7 +134,7 @@ static void find_missing_capacity(struct doctor *doctor, const xmlNode *node, co
 	if (!vms.count)
 		return;
 	doctor_find(doctor, "node '%s' has no utilization %s, so it cannot run %s", host, attribute,
-		list_names(&vms));
+		words_summarize(&vms, NAMES_SHOWN));
 	doctor_advise(doctor,
 		"give it a capacity: crm_attribute --node %s --utilization --name %s --update NUMBER",
 		host, attribute);

@@ -2,19 +2,16 @@
 /* doctor_recovery: checks that Pacemaker is allowed and has time to recover from failures. */
 #include "verbs/doctor/doctor_recovery.h"
 
-#include <err.h>
 #include <libxml/tree.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "base/cleanup.h"
 #include "base/value.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cib/constraint_lookup.h"
 #include "cli/arena.h"
-#include "cli/message.h"
 #include "cli/words.h"
 #include "cluster/drain_state.h"
 #include "remote/hold_ban.h"
@@ -28,8 +25,7 @@ void check_maintenance(struct doctor *doctor)
 	if (!cib_is_true(cib_property(doctor->cib, "maintenance-mode")))
 		return;
 	doctor_find(doctor, "maintenance-mode is on");
-	doctor_command(
-		doctor, "crm_attribute", "--name", "maintenance-mode", "--update", "false", NULL);
+	doctor_set_property(doctor, "maintenance-mode", "false");
 }
 
 /* True if failure-timeout is set, even to 0, which is a deliberate choice. */
@@ -48,30 +44,16 @@ static bool has_threshold(const xmlNode *resource)
 /* A finding lists at most this many resources. */
 #define NAMES_SHOWN 12
 
-/*
- * The resources without a failure-timeout that have, or lack, a migration-threshold; "" for none;
- * for free().
+/* The resources without a failure-timeout that have, or lack, a migration-threshold; "" for none.
  */
-static char *list_without_failure_timeout(const struct doctor *doctor, bool threshold)
+static const char *list_without_failure_timeout(const struct doctor *doctor, bool threshold)
 {
-	char *text = NULL;
-	size_t size;
-	FILE *to = open_memstream(&text, &size);
-	int count = 0;
+	struct words names = { 0 };
 
-	if (!to)
-		err(EXIT_REFUSED, "relevo");
-	cib_each_primitive (node, doctor->cib) {
-		if (has_failure_timeout(node) || has_threshold(node) != threshold)
-			continue;
-		if (count++ < NAMES_SHOWN)
-			fprintf(to, "%s%s", count > 1 ? ", " : "", xml_get(node, "id"));
-	}
-	if (count > NAMES_SHOWN)
-		fprintf(to, " and %d more", count - NAMES_SHOWN);
-	if (fclose(to) != 0)
-		err(EXIT_REFUSED, "relevo");
-	return text;
+	cib_each_primitive (node, doctor->cib)
+		if (!has_failure_timeout(node) && has_threshold(node) == threshold)
+			words_add(&names, xml_get(node, "id"));
+	return words_summarize(&names, NAMES_SHOWN);
 }
 
 /* A failure-timeout in seconds that suits all resources, and those that relevo add will create. */
@@ -96,11 +78,11 @@ static void suggest_failure_timeout(struct doctor *doctor)
 {
 	const xmlNode *defaults = xml_child(cib_configuration(doctor->cib), "rsc_defaults");
 	const char *set = xml_get(xml_child(defaults, "meta_attributes"), "id");
-	char xml[512];
+	const char *xml;
 
 	if (!*set)
 		set = "rsc-options";
-	snprintf(xml, sizeof(xml),
+	xml = arena_printf(
 		"<rsc_defaults><meta_attributes id=\"%s\"><nvpair id=\"%s-failure-timeout\" "
 		"name=\"failure-timeout\" value=\"%lds\"/></meta_attributes></rsc_defaults>",
 		set, set, derive_failure_timeout(doctor->cib));
@@ -110,7 +92,7 @@ static void suggest_failure_timeout(struct doctor *doctor)
 
 void check_migration_threshold(struct doctor *doctor)
 {
-	auto_free char *names = list_without_failure_timeout(doctor, true);
+	const char *names = list_without_failure_timeout(doctor, true);
 
 	if (!*names)
 		return;
@@ -121,7 +103,7 @@ void check_migration_threshold(struct doctor *doctor)
 void check_start_failure(struct doctor *doctor)
 {
 	const char *fatal = cib_property(doctor->cib, "start-failure-is-fatal");
-	auto_free char *names = list_without_failure_timeout(doctor, false);
+	const char *names = list_without_failure_timeout(doctor, false);
 
 	if (!*names || (*fatal && !cib_is_true(fatal)))
 		return;
@@ -165,15 +147,14 @@ void check_failure_timeout(struct doctor *doctor)
 		words_add(&reported, id);
 		doctor_find(doctor, "failures of '%s' expire after %ld s, and it needs %ld s",
 			xml_get(node, "id"), given_s, needed_s);
-		doctor_command(doctor, "cibadmin", "--modify", "--xml-text",
-			arena_printf("<nvpair id=\"%s\" value=\"%lds\"/>", id, advised_s), NULL);
+		doctor_modify(
+			doctor, arena_printf("<nvpair id=\"%s\" value=\"%lds\"/>", id, advised_s));
 	}
 }
 
 void check_left_move(struct doctor *doctor)
 {
 	const xmlNode *constraints = xml_child(cib_configuration(doctor->cib), "constraints");
-	const xmlNode *location = xml_child(constraints, "rsc_location");
 	const xmlNode *drained = drain_next_constraint(doctor->cib->doc, NULL);
 
 	if (drained) {
@@ -181,7 +162,7 @@ void check_left_move(struct doctor *doctor)
 			xml_get(drained, "node"));
 		doctor_command(doctor, "relevo", "drain", xml_get(drained, "node"), "--end", NULL);
 	}
-	for (; location; location = xml_next(location, "rsc_location")) {
+	xml_each (location, constraints, "rsc_location") {
 		const char *id = xml_get(location, "id"), *name = xml_get(location, "rsc");
 		const xmlNode *resource = cib_find_primitive(doctor->cib, name);
 
@@ -226,17 +207,16 @@ static void suggest_timeout(
 {
 	const xmlNode *operation = cib_operation(primitive, action);
 	const char *id = xml_get(primitive, "id");
-	char xml[1024];
 
 	if (operation)
-		snprintf(xml, sizeof(xml), "<op id=\"%s\" timeout=\"%lds\"/>",
-			xml_get(operation, "id"), seconds);
+		doctor_modify(doctor, arena_printf("<op id=\"%s\" timeout=\"%lds\"/>",
+					      xml_get(operation, "id"), seconds));
 	else
-		snprintf(xml, sizeof(xml),
-			"<primitive id=\"%s\"><operations><op id=\"%s-%s-0s\" name=\"%s\" "
-			"interval=\"0s\" timeout=\"%lds\"/></operations></primitive>",
-			id, id, action, action, seconds);
-	doctor_command(doctor, "cibadmin", "--modify", "--xml-text", xml, NULL);
+		doctor_modify(doctor,
+			arena_printf(
+				"<primitive id=\"%s\"><operations><op id=\"%s-%s-0s\" name=\"%s\" "
+				"interval=\"0s\" timeout=\"%lds\"/></operations></primitive>",
+				id, id, action, action, seconds));
 }
 
 /* How long a guest may take to shut down before stop ends it by force, in ms; 0: not given. */

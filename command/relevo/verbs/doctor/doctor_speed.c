@@ -25,15 +25,11 @@
 
 void check_load_threshold(struct doctor *doctor)
 {
-	int guests = 0;
-
-	cib_each_of_agent (guest, doctor->cib, guest_agents)
-		guests++;
-	if (!guests || *cib_property(doctor->cib, "load-threshold"))
+	if (!cib_next_of_agent(doctor->cib, guest_agents, NULL) ||
+		*cib_property(doctor->cib, "load-threshold"))
 		return;
 	doctor_find(doctor, "load-threshold is not set");
-	doctor_command(doctor, "crm_attribute", "--name", "load-threshold", "--update",
-		TUNED_LOAD_THRESHOLD, NULL);
+	doctor_set_property(doctor, "load-threshold", TUNED_LOAD_THRESHOLD);
 }
 
 static int count_migrating_guests(const xmlNode *cib)
@@ -52,8 +48,7 @@ void check_migration_limit(struct doctor *doctor)
 			!migration_limit_is_temporary(doctor->cib->doc)))
 		return;
 	doctor_find(doctor, "migration-limit is not set");
-	doctor_command(doctor, "crm_attribute", "--name", "migration-limit", "--update",
-		TUNED_MIGRATION_LIMIT, NULL);
+	doctor_set_property(doctor, "migration-limit", TUNED_MIGRATION_LIMIT);
 }
 
 /* A resource that is stopped while `first` migrates, or NULL. */
@@ -84,8 +79,7 @@ void check_migration_priority(struct doctor *doctor)
 			continue;
 		doctor_find(doctor, "'%s' is down until '%s' has migrated", xml_get(then, "id"),
 			xml_get(first, "id"));
-		doctor_command(doctor, "crm_resource", "--resource", top, "--meta",
-			"--set-parameter", "priority", "--parameter-value", "1", NULL);
+		doctor_set_meta(doctor, top, "priority", "1");
 	}
 }
 
@@ -96,8 +90,7 @@ void check_transition_delay(struct doctor *doctor)
 	if (*delay && strcmp(delay, OLD_TRANSITION_DELAY) != 0)
 		return;
 	doctor_find(doctor, "transition-delay is %s", *delay ? delay : "not set");
-	doctor_command(doctor, "crm_attribute", "--name", "transition-delay", "--update",
-		TUNED_TRANSITION_DELAY, NULL);
+	doctor_set_property(doctor, "transition-delay", TUNED_TRANSITION_DELAY);
 }
 
 /* DRBD 9 takes the resync options in a volume, a host or a connection, too. */
@@ -159,9 +152,7 @@ static bool is_on_drbd(
 
 void check_native_io(struct doctor *doctor)
 {
-	for (int i = 0; doctor->facts && doctor->facts->drbd && i < doctor->facts->guests; i++) {
-		const struct doctor_guest *guest = &doctor->facts->guest[i];
-
+	for (doctor_each(guest, doctor->facts, guest, guests)) {
 		vm_each_disk (disk, guest->domain) {
 			if (!xml_is(xml_child(disk.element, "driver"), "io", "native") ||
 				!is_on_drbd(doctor->facts, guest, disk.path))

@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <glob.h>
 #include <libxml/tree.h>
-#include <limits.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
@@ -42,27 +41,21 @@ static void add_holders(struct doctor_facts *facts, const char *resource, const 
 
 		if (strncmp(name, "drbd", 4) == 0)
 			continue;
-		facts->holder = doctor_add(facts->holder, &facts->holders, sizeof(*facts->holder));
-		facts->holder[facts->holders - 1] =
-			(struct doctor_holder){ resource, disk, arena_printf("%s", name) };
+		arena_append(facts->holder, facts->holders,
+			(struct doctor_holder){ resource, disk, arena_printf("%s", name) });
 	}
 	globfree(&found);
 }
 
 static void gather_holders(struct doctor_facts *facts, const xmlNode *cib, bool with_devices)
 {
-	const xmlNode *mirror = NULL;
-
-	while ((mirror = cib_next_of_agent(cib, mirror_agents, mirror))) {
+	cib_each_of_agent (mirror, cib, mirror_agents) {
 		const char *name = cib_parameter(mirror, "drbd_resource");
 
 		xml_each (volume,
 			drbd_config_host(drbd_config_find(facts->drbd, name), facts->node),
 			"volume") {
-			char disk[PATH_MAX];
-
-			xml_copy_text(disk, sizeof(disk), xml_child(volume, "disk"));
-			add_holders(facts, name, arena_printf("%s", disk));
+			add_holders(facts, name, xml_text(xml_child(volume, "disk")));
 			if (with_devices)
 				add_holders(facts, name,
 					arena_printf("/dev/drbd%s",
@@ -105,9 +98,7 @@ void check_lvm_filter(struct doctor *doctor)
 
 void check_disk_holders(struct doctor *doctor)
 {
-	for (int i = 0; doctor->facts && i < doctor->facts->holders; i++) {
-		const struct doctor_holder *holder = &doctor->facts->holder[i];
-
+	for (doctor_each(holder, doctor->facts, holder, holders)) {
 		doctor_find(doctor, "device %s on '%s' holds '%s' of DRBD resource '%s'",
 			holder->device, doctor->facts->node, holder->disk, holder->resource);
 		if (strncmp(holder->device, "md", 2) == 0)
@@ -142,28 +133,22 @@ int doctor_compare_sectors(
 	for (int i = 0; i < 2; i++)
 		calls[i].commands = shell_command("relevo_sector_sizes %p", &disks[i]);
 	host_call_all(facts->node, calls, 2, deadline);
-	at[0] = calls[0].text;
-	at[1] = calls[1].text;
+	at[0] = arena_own(calls[0].text);
+	at[1] = arena_own(calls[1].text);
 	for (int i = 0; i < resources.count; i++) {
 		int own = (int)strtol(at[0], &at[0], 10), other = (int)strtol(at[1], &at[1], 10);
 
 		if (!own || !other || own == other)
 			continue;
-		facts->mismatch =
-			doctor_add(facts->mismatch, &facts->mismatches, sizeof(*facts->mismatch));
-		facts->mismatch[facts->mismatches - 1] =
-			(struct doctor_sectors){ resources.word[i], peer, own, other };
+		arena_append(facts->mismatch, facts->mismatches,
+			(struct doctor_sectors){ resources.word[i], peer, own, other });
 	}
-	free(calls[0].text);
-	free(calls[1].text);
 	return calls[0].status == 0 && calls[1].status == 0 ? 0 : -EIO;
 }
 
 void check_sector_size(struct doctor *doctor)
 {
-	for (int i = 0; doctor->facts && i < doctor->facts->mismatches; i++) {
-		const struct doctor_sectors *sectors = &doctor->facts->mismatch[i];
-
+	for (doctor_each(sectors, doctor->facts, mismatch, mismatches)) {
 		doctor_find(doctor,
 			"DRBD resource '%s' has sectors of %d bytes on '%s', and of %d on '%s'",
 			sectors->resource, sectors->own, doctor->facts->node, sectors->other,

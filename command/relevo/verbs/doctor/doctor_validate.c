@@ -5,7 +5,6 @@
  */
 #include "verbs/doctor/doctor_validate.h"
 
-#include <err.h>
 #include <errno.h>
 #include <libxml/tree.h>
 #include <limits.h>
@@ -19,7 +18,8 @@
 #include "base/deadline.h"
 #include "base/xml.h"
 #include "cib/cib.h"
-#include "cli/message.h"
+#include "cli/arena.h"
+#include "cli/words.h"
 #include "cluster/constraints.h"
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_files.h"
@@ -38,7 +38,7 @@ static const char *const fence_programs[] = { "stonith:fence_ipmi", "stonith:fen
 
 static struct {
 	const char *node;
-	char **environment; /* relevo's own */
+	struct words environment; /* relevo's own, because setenv() modifies `environ` */
 	const struct deadline *deadline;
 } validation;
 
@@ -121,11 +121,9 @@ static const char *read_parameter(const xmlNode *primitive, const char *name)
 static void set_parameter(const char *name, void *data)
 {
 	const char *value = read_parameter(data, name);
-	char variable[256];
 
-	snprintf(variable, sizeof(variable), "OCF_RESKEY_%s", name);
 	if (value)
-		setenv(variable, value, 1);
+		setenv(arena_printf("OCF_RESKEY_%s", name), value, 1);
 }
 
 /* Sets the clone's meta-attributes in the environment. */
@@ -186,19 +184,16 @@ static void write_option(const char *name, void *data)
 		fprintf(text->to, "%s=%s\n", name, value);
 }
 
-/* What a fence agent reads; for free(). */
-static char *write_options(const xmlNode *primitive)
+/* What a fence agent reads. */
+static const char *write_options(const xmlNode *primitive)
 {
-	char *options = NULL;
-	size_t size;
-	struct text text = { primitive, open_memstream(&options, &size) };
+	struct arena_text options;
+	struct text text = { primitive, arena_text_open(&options) };
 
-	if (!text.to)
-		return NULL;
 	cib_each_option(cib_agent(primitive), "instance_attributes", write_option, &text);
 	cib_each_option(primitive, "instance_attributes", write_option, &text);
 	fputs("action=validate-all\n", text.to); /* the last one counts */
-	return fclose(text.to) == 0 ? options : NULL;
+	return arena_text_close(&options);
 }
 
 /* The last reason that an agent gave, or else its last line. */
@@ -221,24 +216,8 @@ static void copy_reason(const struct child *child, char *ret, size_t size)
 static void reset_environment(void)
 {
 	clearenv();
-	for (char **variable = validation.environment; *variable; variable++)
-		putenv(*variable);
-}
-
-/* A copy of the array of variables, which setenv() would modify; for free(). */
-static char **copy_environment(void)
-{
-	size_t count = 0;
-	char **copy;
-
-	while (environ && environ[count])
-		count++;
-	copy = calloc(count + 1, sizeof(*copy));
-	if (!copy)
-		err(EXIT_REFUSED, "relevo");
-	for (size_t i = 0; i < count; i++)
-		copy[i] = environ[i];
-	return copy;
+	for (int i = 0; i < validation.environment.count; i++)
+		putenv((char *)validation.environment.word[i]);
 }
 
 static void validate_resource(const void *agents, int number, void *result)
@@ -247,7 +226,7 @@ static void validate_resource(const void *agents, int number, void *result)
 	const xmlNode *primitive = ((const struct doctor_agent *)agents)[number].primitive,
 		      *type = cib_agent(primitive);
 	bool fences = xml_is(type, "class", "stonith");
-	auto_free char *options = fences ? write_options(primitive) : NULL;
+	const char *options = fences ? write_options(primitive) : NULL;
 	char path[PATH_MAX];
 	const char *argv[] = { path, fences ? NULL : "validate-all", NULL };
 	struct child child = { .argv = argv, .input = options, .light = true };
@@ -277,11 +256,11 @@ void doctor_ask_agents(
 	int left = deadline_left(deadline);
 	struct deadline work =
 		deadline_slice(deadline, left > 2 * END_TIME ? left - END_TIME : left / 2);
-	auto_free char **environment = copy_environment();
-	auto_free struct doctor_agent *results = NULL;
+	const struct doctor_agent *results;
 
 	validation.node = node;
-	validation.environment = environment;
+	for (char **variable = environ; variable && *variable; variable++)
+		words_add(&validation.environment, *variable);
 	validation.deadline = &work;
 	results = doctor_run_jobs(validate_resource, agents, count, sizeof(*results), deadline);
 	for (int i = 0; i < count; i++) {

@@ -16,6 +16,7 @@
 #include "cib/corosync_conf.h"
 #include "cib/fence_devices.h"
 #include "cib/fence_levels.h"
+#include "cli/arena.h"
 #include "cluster/cluster_timeouts.h"
 #include "cluster/fencing_time.h"
 #include "cluster/quorum_settings.h"
@@ -39,11 +40,6 @@ static bool find_timeouts(const struct doctor *doctor, struct cluster_timeouts *
 	return true;
 }
 
-static bool relies_on_watchdog(const struct doctor *doctor)
-{
-	return fence_is_diskless(doctor->cib);
-}
-
 static void advise_join(struct doctor *doctor)
 {
 	char command[REASON_MAX];
@@ -58,21 +54,20 @@ void check_watchdog(struct doctor *doctor)
 	struct cluster_timeouts right;
 	long wait_s =
 		find_timeouts(doctor, &right) ? watchdog_find_short_wait(doctor->cib, &right) : 0;
-	char value[32];
 
 	if (!wait_s)
 		return;
 	doctor_find(
 		doctor, "%s is %ld s, and sbd's watchdog needs %ld s", name, wait_s, right.wait_s);
-	snprintf(value, sizeof(value), "%lds", right.wait_s);
-	doctor_command(doctor, "crm_attribute", "--name", name, "--update", value, NULL);
+	doctor_set_property(doctor, name, arena_printf("%lds", right.wait_s));
 }
 
 void check_watchdog_idle(struct doctor *doctor)
 {
 	const struct doctor_facts *facts = doctor->facts;
 
-	if (!facts || !relies_on_watchdog(doctor) || !fence_runs_watchdog(doctor->cib, facts->node))
+	if (!facts || !fence_is_diskless(doctor->cib) ||
+		!fence_runs_watchdog(doctor->cib, facts->node))
 		return;
 	if (*facts->sbd_node && strcasecmp(facts->sbd_node, facts->node) != 0)
 		doctor_find(doctor, "sbd watches node '%s', and this one is '%s'", facts->sbd_node,
@@ -93,7 +88,7 @@ void check_watchdog_policy(struct doctor *doctor)
 {
 	const char *policy = cib_property(doctor->cib, "no-quorum-policy");
 
-	if (!relies_on_watchdog(doctor) || strcasecmp(policy, "suicide") == 0 ||
+	if (!fence_is_diskless(doctor->cib) || strcasecmp(policy, "suicide") == 0 ||
 		strcasecmp(policy, "fence") == 0)
 		return;
 	doctor_find(doctor, "no-quorum-policy is %s", *policy ? policy : "stop");
@@ -111,7 +106,7 @@ static void check_qdevice(struct doctor *doctor, const struct cluster_timeouts *
 		doctor_find(doctor,
 			"the quorum device's sync_timeout is %ld ms, and sbd's watchdog has only %ld s",
 			sync_ms, right->watchdog_s);
-	else if (relies_on_watchdog(doctor) && timeout_ms * 12 / 10 >= sync_ms)
+	else if (fence_is_diskless(doctor->cib) && timeout_ms * 12 / 10 >= sync_ms)
 		doctor_find(doctor,
 			"qnetd drops a lost host after %ld ms, and the survivor waits only %ld ms for the vote",
 			timeout_ms * 12 / 10, sync_ms);
@@ -129,9 +124,9 @@ void check_watchdog_reset(struct doctor *doctor)
 
 	if (!corosync_conf(doctor) || !find_timeouts(doctor, &right))
 		return;
-	if (relies_on_watchdog(doctor) || doctor->facts->sbd_runs == KNOWN_YES)
+	if (fence_is_diskless(doctor->cib) || doctor->facts->sbd_runs == KNOWN_YES)
 		check_qdevice(doctor, &right);
-	if (relies_on_watchdog(doctor) && !watchdog_suits_quorum(corosync_conf(doctor))) {
+	if (fence_is_diskless(doctor->cib) && !watchdog_suits_quorum(corosync_conf(doctor))) {
 		doctor_find(doctor, "two hosts have watchdog fencing and no quorum node or device");
 		advise_join(doctor);
 	}
@@ -143,7 +138,7 @@ void check_watchdog_margin(struct doctor *doctor)
 	const char *conf = corosync_conf(doctor);
 	struct cluster_timeouts right;
 
-	if (!relies_on_watchdog(doctor) || !find_timeouts(doctor, &right))
+	if (!fence_is_diskless(doctor->cib) || !find_timeouts(doctor, &right))
 		return;
 	if (right.watchdog_s < WATCHDOG_LEAST_S) {
 		doctor_find(doctor, "sbd's watchdog timeout is %ld s, and a busy host needs %d s",
@@ -170,7 +165,7 @@ void check_watchdog_network(struct doctor *doctor)
 {
 	const char *conf = corosync_conf(doctor);
 
-	if (!conf || !relies_on_watchdog(doctor))
+	if (!conf || !fence_is_diskless(doctor->cib))
 		return;
 	if (cluster_timeouts(watchdog_kept_network(doctor->cib), 0, conf).changes_totem) {
 		doctor_find(doctor,
@@ -189,14 +184,14 @@ void check_watchdog_level(struct doctor *doctor)
 	cib_each_node (node, doctor->cib) {
 		const char *host = xml_get(node, "uname");
 
-		if (!relies_on_watchdog(doctor) || !fence_runs_watchdog(doctor->cib, host) ||
+		if (!fence_is_diskless(doctor->cib) || !fence_runs_watchdog(doctor->cib, host) ||
 			fence_has_watchdog(doctor->cib, host))
 			continue;
 		doctor_find(doctor, "no fencing level of node '%s' has the watchdog", host);
 		advise_join(doctor);
 	}
 	value_duration(cib_property(doctor->cib, name), 1000, &ms);
-	if (relies_on_watchdog(doctor) && find_timeouts(doctor, &right) &&
+	if (fence_is_diskless(doctor->cib) && find_timeouts(doctor, &right) &&
 		ms < right.fencing_timeout_s * 1000) {
 		doctor_find(doctor,
 			"%s is %ld s, and the watchdog needs %ld s after a device that hangs", name,
@@ -207,7 +202,7 @@ void check_watchdog_level(struct doctor *doctor)
 
 void check_softdog(struct doctor *doctor)
 {
-	if (!relies_on_watchdog(doctor) || !doctor->facts ||
+	if (!fence_is_diskless(doctor->cib) || !doctor->facts ||
 		doctor->facts->has_softdog != KNOWN_YES)
 		return;
 	doctor_find(doctor, "sbd on '%s' uses softdog", doctor->facts->node);

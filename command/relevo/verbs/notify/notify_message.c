@@ -5,15 +5,14 @@
 #include <stdarg.h>
 #include <stdbool.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
-#include "base/cleanup.h"
 #include "base/state.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/plain.h"
+#include "cli/words.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "report/backup_problems.h"
@@ -25,19 +24,12 @@
 #define NAMES_SHOWN    4 /* in the subject */
 #define CLOCK_SLACK    2 /* seconds between the clocks of two nodes */
 
-static const char *escape(const char *text)
-{
-	size_t size = 4 * strlen(text) + 1;
-
-	return plain_format(arena_alloc(size), size, text);
-}
-
 __attribute__((format(printf, 2, 3))) static void add_line(FILE *to, const char *format, ...)
 {
 	va_list args;
 
 	va_start(args, format);
-	fprintf(to, "%s\n", escape(arena_vprintf(format, args)));
+	fprintf(to, "%s\n", plain_text(arena_vprintf(format, args)));
 	va_end(args);
 }
 
@@ -45,7 +37,8 @@ __attribute__((format(printf, 2, 3))) static void add_line(FILE *to, const char 
 static const char *describe_failover(
 	const struct cluster_state *cluster, const struct notice *last, FILE *to)
 {
-	char when[PROBLEM_TIME_MAX], names[CELL];
+	char when[PROBLEM_TIME_MAX];
+	const char *names;
 	long long first = 0;
 	node_set fenced = { 0 };
 	int started = 0;
@@ -68,10 +61,9 @@ static const char *describe_failover(
 			continue;
 		if (!started++)
 			add_line(to, "These services were restarted:");
-		status_nodes(cluster, service->on, names, sizeof(names));
-		add_line(to, "  %s on %s", service->name, names);
+		add_line(to, "  %s on %s", service->name, status_node_list(cluster, service->on));
 	}
-	status_nodes(cluster, fenced, names, sizeof(names));
+	names = status_node_list(cluster, fenced);
 	if (!started)
 		return arena_printf("%s was fenced", names);
 	return arena_printf("Failover: %s was fenced, %d service%s restarted", names, started,
@@ -81,7 +73,6 @@ static const char *describe_failover(
 static const char *describe_lost_redundancy(const struct cluster_state *cluster, FILE *to)
 {
 	node_set missing = { 0 };
-	char names[CELL];
 
 	add_line(to, "A node, a DRBD replica or a quorum vote is missing.");
 	for (int i = 0; i < cluster->nodes; i++)
@@ -89,8 +80,7 @@ static const char *describe_lost_redundancy(const struct cluster_state *cluster,
 			node_set_add(&missing, i);
 	if (!node_set_any(missing))
 		return "Redundancy is lost";
-	status_nodes(cluster, missing, names, sizeof(names));
-	return arena_printf("Redundancy is lost: %s %s missing", names,
+	return arena_printf("Redundancy is lost: %s %s missing", status_node_list(cluster, missing),
 		node_set_count(missing) == 1 ? "is" : "are");
 }
 
@@ -223,16 +213,13 @@ static const char *add_news(
 static const char *add_outage(
 	const struct cluster_state *cluster, enum event event, const char *subject)
 {
-	const char *names = event == EVENT_QUORUM_LOST ? "Possibly down:" : "Down:";
-	int count = 0;
+	struct words names = { 0 };
 
 	for (int i = 0; i < cluster->services; i++)
-		if (service_is_down(cluster, &cluster->service[i]) && count++ < NAMES_SHOWN)
-			names = arena_printf(
-				"%s%s %s", names, count > 1 ? "," : "", cluster->service[i].name);
-	if (count > NAMES_SHOWN)
-		names = arena_printf("%s and %d more", names, count - NAMES_SHOWN);
-	return arena_printf("%s. %s", names, subject);
+		if (service_is_down(cluster, &cluster->service[i]))
+			words_add(&names, cluster->service[i].name);
+	return arena_printf("%s %s. %s", event == EVENT_QUORUM_LOST ? "Possibly down:" : "Down:",
+		words_summarize(&names, NAMES_SHOWN), subject);
 }
 
 struct message message_compose(enum event event, const struct cluster_query *query,
@@ -241,12 +228,9 @@ struct message message_compose(enum event event, const struct cluster_query *que
 	const char *name = query ? cib_property(query->cluster.cib, "cluster-name") : "", *subject;
 	struct health health = query ? health_read(query) : (struct health){ 0 };
 	bool is_outage = event != EVENT_TEST && health.services_down > 0;
-	auto_free char *text = NULL;
-	size_t size;
-	FILE *to = open_memstream(&text, &size);
+	struct arena_text text;
+	FILE *to = arena_text_open(&text);
 
-	if (!to)
-		abort();
 	if (event == EVENT_FAILOVER && query)
 		subject = describe_failover(&query->cluster, last, to);
 	else if (event == EVENT_REDUNDANCY_LOST && query)
@@ -265,14 +249,13 @@ struct message message_compose(enum event event, const struct cluster_query *que
 		describe_problems(query, to);
 	fputc('\n', to);
 	add_line(to, "Sent by %s. relevo status shows the present state.", self);
-	fclose(to);
 	return (struct message){ .event = event,
 		.time = now,
 		.is_outage = is_outage,
-		.cluster = escape(name),
-		.node = escape(self),
+		.cluster = plain_text(name),
+		.node = plain_text(self),
 		.subject =
 			plain_format(arena_alloc(MESSAGE_SUBJECT_MAX + 1), MESSAGE_SUBJECT_MAX + 1,
 				arena_printf("[%s] %s", *name ? name : "relevo", subject)),
-		.text = arena_printf("%s", text) };
+		.text = arena_text_close(&text) };
 }

@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/log.h"
 #include "base/state.h"
@@ -31,11 +30,9 @@ const char *peers_query(const char *name)
 	const char *const argv[] = { "attrd_updater", "--name", name, "--query", "--all", NULL };
 	struct deadline deadline = deadline_in(QUERY_MS);
 	struct cluster_call call = { .argv = argv };
-	auto_free char *text = NULL;
 
 	cluster_call_all(&call, 1, &deadline);
-	text = call.text;
-	return arena_printf("%s", text ? text : "");
+	return call.text ? arena_own(call.text) : "";
 }
 
 const char *peers_find_value(const char *values, const char *node)

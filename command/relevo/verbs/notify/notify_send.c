@@ -74,14 +74,11 @@ const char *message_to_mail(const struct message *message, const struct notify_c
 	const struct words *recipients = notify_config_recipients(config);
 	const char *sender = find_sender(message, config);
 	time_t when = (time_t)message->time;
-	auto_free char *text = NULL;
+	struct arena_text mail;
 	char date[64];
 	struct tm parts;
-	size_t size;
-	FILE *to = open_memstream(&text, &size);
+	FILE *to = arena_text_open(&mail);
 
-	if (!to)
-		abort();
 	strftime(date, sizeof(date), "%a, %d %b %Y %H:%M:%S %z", localtime_r(&when, &parts));
 	fprintf(to, "From: %s\nTo:", sender);
 	for (int i = 0; i < recipients->count; i++)
@@ -93,8 +90,7 @@ const char *message_to_mail(const struct message *message, const struct notify_c
 	      "Content-Type: text/plain; charset=utf-8\nContent-Transfer-Encoding: quoted-printable\n\n",
 		to);
 	write_quoted_printable(message->text, to);
-	fclose(to);
-	return arena_printf("%s", text);
+	return arena_text_close(&mail);
 }
 
 /* Returns NULL or the reason. `child` gets the program's output. */
