@@ -56,7 +56,7 @@ setup() {
 @test "the snapshot holds a change of every block, and stays until an interrupted rollback is repeated" {
 	do_it snapshot mail.2
 	yes new | dd of=/dev/vg/mail.2 bs=1M count=8 iflag=fullblock conv=fsync
-	after_call cibadmin '*--modify*relevo-incomplete*' "kill -KILL \$PPID"
+	after_call cibadmin '*--modify*' "! cibadmin --query | grep -q relevo-incomplete || kill -KILL \$PPID"
 	run -137 do_it rollback mail.2
 	rm bin/cibadmin
 	until_true 30 is_released
