@@ -52,7 +52,7 @@ warned_of() { # PATTERN...: one for each warning
 	degrade a r2 'bad-disk out-of-date'
 	start_cluster 1:1:a 2:1:b
 	run -2 relevo shutdown </dev/null
-	warned_of 'r1 on b' 'only UpToDate.* r1 .* a' 'r2 on a'
+	warned_of 'r1 on b' "r1's only UpToDate replica is on 'a'" 'r2 on a'
 	[[ $output != *'Everything starts again'* && ! -e calls ]]
 	run -0 relevo shutdown --print
 	warned_of r1 r1 r2
