@@ -17,6 +17,7 @@
 #include "command/relevo/remote/host_facts.h"
 #include "command/relevo/remote/plan.h"
 #include "command/relevo/remote/plan_run.h"
+#include "command/relevo/storage/drbd_new.h"
 #include "command/relevo/storage/storage_drbd.h"
 #include "command/relevo/verbs/add/add_cluster.h"
 #include "command/relevo/verbs/add/add_context.h"
@@ -69,7 +70,7 @@ static void add_facts(struct guest *guest, const char *name, const char *volumes
 	if (asprintf(&text, format, volumes, name, room, name) < 0)
 		exit(1);
 	guest->hosts[i] = name;
-	guest->reply[i] = strdup("");
+	guest->reply[i] = "";
 	host_facts_parse(&guest->facts[i], name, text);
 }
 
@@ -82,7 +83,7 @@ static void make_hosts(struct guest *guest, const char *name, const char *volume
 		.file = "/etc/relevo/g5.xml",
 		.uri = "",
 	};
-	guest->cib = xml_read(cib_text, strlen(cib_text));
+	guest->cib = arena_own_xml(xml_read(cib_text, strlen(cib_text)));
 	add_facts(guest, "a", "", 100LL << 30);
 	add_facts(guest, "b", volumes, room);
 }
@@ -108,7 +109,6 @@ static void test_numbers(void)
 		same(mirror.minor, cases[i].minor, "its device is free on both hosts");
 		same(mirror.port, cases[i].port, "and its port");
 		same_text(mirror.address[1], "192.0.2.2", "by the address of the others");
-		guest_free(&guest);
 	}
 }
 
@@ -120,7 +120,6 @@ static enum exit_code place_as(const char *name, const char *volumes, long long 
 
 	make_hosts(&guest, name, volumes, room);
 	code = drbd_allocate(&mirror, &guest);
-	guest_free(&guest);
 	return code;
 }
 
@@ -157,7 +156,6 @@ static void test_sectors(void)
 		guest.facts[1].group->sector = sectors[i][1];
 		same(drbd_allocate(&mirror, &guest), sectors[i][2],
 			"only different sector sizes are refused");
-		guest_free(&guest);
 	}
 }
 
@@ -173,7 +171,6 @@ static void test_resumes(void)
 		"a mirror that is half made can be made again");
 	same(mirror.minor, 6, "with the same device, though it is up");
 	same(mirror.port, 7786, "and the same port");
-	guest_free(&guest);
 }
 
 static void test_mirror(void)
@@ -200,7 +197,6 @@ static void test_mirror(void)
 	ok(strstr(text,
 		   "drbdadm --config-to-test /etc/drbd.d/g5.new sh-nop\nmv /etc/drbd.d/g5.new "),
 		"DRBD looks at its file before it has it");
-	guest_free(&guest);
 }
 
 /* A volume that is there already becomes a half as it is, and nothing ever removes it. */
@@ -232,7 +228,6 @@ static void test_taken(void)
 	ok(strstr(text, "primary --force web") && !strstr(text, "clear-bitmap") &&
 			!strstr(text, "invalidate"),
 		"its data go to the other one");
-	guest_free(&guest);
 }
 
 /* The configuration that a guest like g1, or not, gets. For free(); NULL: it is refused. */
@@ -253,7 +248,6 @@ static char *write_cluster(const char *name, const char *like)
 	add.disks = 1;
 	add_choose_model(&add);
 	code = add_write_cluster(&add);
-	guest_free(&add.guest);
 	return code == EXIT_OK ? strdup(add.cib_xml) : NULL;
 }
 
@@ -294,27 +288,24 @@ static char *add_disk(const char *fixed)
 	enum exit_code code;
 
 	make_hosts(guest, "g1", "", 100LL << 30);
-	xmlFreeDoc(guest->cib);
 	if (asprintf(&text,
 		    "%.*s<status><node_state uname='a'><lrm><lrm_resources><lrm_resource id='g1'>"
 		    "<lrm_rsc_op interval='0' rc-code='0' op-force-restart='%s'/>"
 		    "</lrm_resource></lrm_resources></lrm></node_state></status></cib>",
 		    (int)strlen(cib_text) - 6, cib_text, fixed) < 0)
 		exit(1);
-	guest->cib = xml_read(text, strlen(text));
+	guest->cib = arena_own_xml(xml_read(text, strlen(text)));
 	guest->primitive = cib_find_primitive(xmlDocGetRootElement(guest->cib), "g1");
 	guest->id = "g1";
 	strcpy(guest->domain, "g1");
 	strcpy(guest->on, "a");
-	guest->xml = xml_read(file, strlen(file));
-	guest->text = strdup(file);
+	guest->xml = arena_own_xml(xml_read(file, strlen(file)));
+	guest->text = file;
 	guest->queried = guest->count;
 	guest_find_parts(guest);
 	change_parse("disk=+1G", &wish);
 	code = change_plan(&change, &wish);
 	fclose(change.summary);
-	free(change.definition);
-	guest_free(guest);
 	if (code == EXIT_OK)
 		return print_plan(&change.early);
 	return NULL;

@@ -138,9 +138,9 @@ static void add_host(
 
 	guest->queried = guest->count;
 	guest->hosts[i] = name;
-	if (asprintf(&text, format, size, tags, name, state) < 0 ||
-		asprintf(&guest->reply[i], reply, guest_text, i ? "" : guest_text, other_text) < 0)
+	if (asprintf(&text, format, size, tags, name, state) < 0)
 		exit(1);
+	guest->reply[i] = arena_printf(reply, guest_text, i ? "" : guest_text, other_text);
 	host_facts_parse(&guest->facts[i], name, text);
 }
 
@@ -158,10 +158,10 @@ static void make_guest(struct guest *guest, const char *tags, long long size, co
 		.users = arena_alloc(sizeof(*guest->users)),
 	};
 
-	guest->cib = xml_read(cib_text, strlen(cib_text));
+	guest->cib = arena_own_xml(xml_read(cib_text, strlen(cib_text)));
 	guest->primitive = cib_find_primitive(xmlDocGetRootElement(guest->cib), "g5");
-	guest->text = strdup(guest_text);
-	guest->xml = xml_read(guest_text, strlen(guest_text));
+	guest->text = guest_text;
+	guest->xml = arena_own_xml(xml_read(guest_text, strlen(guest_text)));
 	add_host(guest, "a", tags, size, state);
 	add_host(guest, "b", "", 1077936128, state);
 	guest_find_parts(guest);
@@ -198,7 +198,6 @@ static void test_remove(void)
 	ok(!strstr(text, "swtpm"), "a guest without a UUID has no TPM, and others keep theirs");
 	ok(strstr(text, "relevo_remove_replaced /etc/relevo/g5.xml\n# on a\ncibadmin --patch"),
 		"what names the rest goes last");
-	guest_free(&guest);
 }
 
 /* A guest that has both mirrors of the file. */
@@ -224,7 +223,6 @@ static void test_remove_two(void)
 	ok(strstr(text, "r1 /etc/drbd.d/all.res 1 2\n") ||
 			strstr(text, "r1 /etc/drbd.d/all.res 1 1\n"),
 		"then the other one");
-	guest_free(&guest);
 }
 
 static void test_remove_running(void)
@@ -234,11 +232,9 @@ static void test_remove_running(void)
 
 	make_guest(&guest, "", 1077936128, good);
 	guest.primitive = NULL;
-	free(guest.reply[1]);
-	guest.reply[1] = strdup("\1running\n<domain type='kvm' id='3'>\n</domain>\n");
+	guest.reply[1] = "\1running\n<domain type='kvm' id='3'>\n</domain>\n";
 	same(remove_plan(&plan, &guest), EXIT_REFUSED,
 		"a guest that runs outside of the cluster keeps its disk");
-	guest_free(&guest);
 }
 
 static void test_remove_taken(void)
@@ -255,7 +251,6 @@ static void test_remove_taken(void)
 	ok(!strstr(text, "# on a and b\n" PROOF "lvremove"),
 		"the volume that was there before stays");
 	ok(!strstr(text, "undefine"), "and the old guest, which libvirt still has");
-	guest_free(&guest);
 }
 
 /* Mirrors may have DRBD's data on one volume, each at a place of its own. */
@@ -273,14 +268,13 @@ static void test_remove_meta(void)
 	struct guest guest = { .name = "g5", .mirror = { "r5" }, .mirrors = 1, .count = 1 };
 
 	guest.hosts[0] = "a";
-	guest.reply[0] = strdup("");
+	guest.reply[0] = "";
 	host_facts_parse(&guest.facts[0], "a", text);
 	guest_find_parts(&guest);
 	same(guest.replicas, 1, "a mirror has its data on a volume that others use");
 	ok(guest_has_volume(&guest, 0, &guest.facts[0].volume[0]), "its disk is its own");
 	ok(!guest_has_volume(&guest, 0, &guest.facts[0].volume[1]), "not that of the other one");
 	ok(!guest_has_volume(&guest, 0, &guest.facts[0].volume[2]), "nor what they share");
-	guest_free(&guest);
 }
 
 /* Other VMs may use a volume that this VM only reads. */
@@ -294,12 +288,11 @@ static void test_remove_read_only(void)
 		"<disk device='cdrom'><source dev='/dev/mapper/vg-iso'/></disk></devices></domain>";
 	struct guest guest = { .name = "g5", .domain = "g5", .count = 1, .hosts = { "a" } };
 
-	guest.xml = xml_read(xml, strlen(xml));
+	guest.xml = arena_own_xml(xml_read(xml, strlen(xml)));
 	host_facts_parse(&guest.facts[0], "a", facts);
 	guest_find_parts(&guest);
 	ok(guest_has_volume(&guest, 0, &guest.facts[0].volume[0]), "a VM owns its disk's volume");
 	ok(!guest_has_volume(&guest, 0, &guest.facts[0].volume[1]), "but not that of its CD");
-	guest_free(&guest);
 }
 
 /* What `relevo remove g5 --keep-disk` would type, for free(); NULL: it refuses. */
@@ -317,7 +310,6 @@ static char *keep(const char *tags, const char *state)
 	if (remove_plan(&plan, &guest) == EXIT_OK)
 		text = print_plan(&plan);
 	*row->flag = false;
-	guest_free(&guest);
 	return text;
 }
 
@@ -338,23 +330,17 @@ static void test_remove_shared(void)
 {
 	struct guest guest;
 	struct plan plan = { .subject = "g5", .self = "a", .hosts = "a b" };
-	char *reply;
 
 	make_guest(&guest, "", 1077936128, good);
-	reply = guest.reply[1];
-	guest.reply[1] = NULL;
-	if (asprintf(&guest.reply[1],
-		    "%s\1drbd\n%s\1name\nb\n\1other /etc/libvirt/qemu/x.xml\n"
-		    "<domain><name>x</name><devices><disk><source dev='/dev/drbd/by-res/r5/0'/></disk>"
-		    "</devices></domain>",
-		    reply, xml_dump(xmlDocGetRootElement(guest.facts[1].drbd), false)) < 0)
-		exit(1);
+	guest.reply[1] = arena_printf(
+		"%s\1drbd\n%s\1name\nb\n\1other /etc/libvirt/qemu/x.xml\n"
+		"<domain><name>x</name><devices><disk><source dev='/dev/drbd/by-res/r5/0'/></disk>"
+		"</devices></domain>",
+		guest.reply[1], xml_dump(xmlDocGetRootElement(guest.facts[1].drbd), false));
 	same_text(guest_find_disk_user(&guest, NULL), "x",
 		"another guest on one of the hosts has its disk");
 	same(remove_plan(&plan, &guest), EXIT_REFUSED, "then it stays");
 	same_text(plan.steps ? "something" : "nothing", "nothing", "and nothing would be typed");
-	free(reply);
-	guest_free(&guest);
 }
 
 static void test_remove_snapshot(void)
@@ -386,8 +372,6 @@ static char *change(const char *word, const char *tags, long long size, const ch
 	if (change_parse(word, &wish) == EXIT_OK && change_plan(&change, &wish) == EXIT_OK)
 		text = print_plan(&change.plan);
 	fclose(change.summary);
-	free(change.definition);
-	guest_free(&change.guest);
 	return text;
 }
 
@@ -449,7 +433,6 @@ static void test_shrink(void)
 	ok(strstr(undo, "\nrelevo_shrink_unused_volume /dev/vg/r5 1077936128 5 2097152\n"),
 		"its volume only gets smaller again below a mirror that has not grown");
 	fclose(change.summary);
-	guest_free(&change.guest);
 }
 
 static void test_memory(void)
@@ -495,10 +478,8 @@ static void test_add_disk(void)
 	struct change_request wish;
 
 	make_guest(guest, "", 1077936128, good);
-	xmlFreeDoc(guest->xml);
-	free(guest->text);
-	guest->xml = xml_read(text, strlen(text));
-	guest->text = strdup(text);
+	guest->xml = arena_own_xml(xml_read(text, strlen(text)));
+	guest->text = text;
 	guest->disks = guest->mirrors = guest->replicas = 0;
 	guest_find_parts(guest);
 	change_parse("disk=+1G", &wish);
@@ -509,8 +490,6 @@ static void test_add_disk(void)
 	same_text(
 		look ? look->next->undo.text : "", "rm -f /srv/g5-vdb.raw", "only the new one is");
 	fclose(change.summary);
-	free(change.definition);
-	guest_free(guest);
 }
 
 static void test_files(void)
@@ -524,9 +503,9 @@ static void test_files(void)
 		.name = "debian", .domain = "debian", .uuid = "12-ab", .count = 2, .queried = 2
 	};
 
-	guest.reply[0] = strdup("\1seed\n12-ab\n");
-	guest.reply[1] = strdup("\1seed\n12-ac\n");
-	guest.xml = xml_read(text, strlen(text));
+	guest.reply[0] = "\1seed\n12-ab\n";
+	guest.reply[1] = "\1seed\n12-ac\n";
+	guest.xml = arena_own_xml(xml_read(text, strlen(text)));
 	guest_find_parts(&guest);
 	ok(guest.disks == 3 && !guest.disk[0].own, "the CD of an installation is anybody's");
 	ok(guest_owns_image(&guest, 0, &guest.disk[1]),
@@ -534,7 +513,6 @@ static void test_files(void)
 	ok(!guest_owns_image(&guest, 1, &guest.disk[1]),
 		"but not a seed with another UUID at that path");
 	same(guest.disk[2].place, GUEST_ELSEWHERE, "a device is no file, whatever its guest says");
-	guest_free(&guest);
 }
 
 static void test_words(void)

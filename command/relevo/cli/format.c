@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "base/cleanup.h"
+#include "cli/arena.h"
 
 const char *format_bytes(char ret[24], long long bytes)
 {
@@ -17,6 +18,11 @@ const char *format_bytes(char ret[24], long long bytes)
 	snprintf(ret, 24, "%.*f %s", size < 10 && size - (int)size >= 0.05 ? 1 : 0, size,
 		units[unit]);
 	return ret;
+}
+
+const char *format_size(long long bytes)
+{
+	return format_bytes(arena_alloc(24), bytes);
 }
 
 char *format_age(long long seconds, char *text, size_t size)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * A VM and everything that belongs to it. Each command reads this again from LVM, DRBD's files, the
- * VM's definition and the CIB.
+ * VM's definition and the CIB. The arena owns everything to which a guest points.
  */
 #ifndef RELEVO_GUEST_H
 #define RELEVO_GUEST_H
@@ -65,7 +65,8 @@ struct guest {
 	/* The at most PLAN_HOSTS that may run this VM; then other VM hosts, also remote nodes. */
 	const char *hosts[PLAN_HOSTS + CLUSTER_NODES_MAX];
 	struct host_facts facts[PLAN_HOSTS];
-	char *reply[PLAN_HOSTS + CLUSTER_NODES_MAX]; /* each host's reply to relevo_guest_facts */
+	const char *
+		reply[PLAN_HOSTS + CLUSTER_NODES_MAX]; /* each host's reply to relevo_guest_facts */
 	const char
 		*silence[PLAN_HOSTS + CLUSTER_NODES_MAX]; /* why a host has not answered, or NULL */
 	struct storage_users *users; /* what the replies say of other VMs, once someone has asked */
@@ -76,7 +77,7 @@ struct guest {
 
 	char on[CLUSTER_NAME_MAX]; /* the host that runs the VM, or "" */
 	xmlDoc *xml;               /* the definition; NULL if no host has it */
-	char *text;                /* the definition as text */
+	const char *text;          /* the definition as text */
 	int source;                /* the host from which the definition was read */
 	char domain[256], uuid[37];
 	struct guest_disk disk[GUEST_DISKS];
@@ -85,5 +86,17 @@ struct guest {
 	int disks, mirrors, replicas;
 	bool too_large; /* not all of them fit */
 };
+
+/* NOLINTBEGIN(bugprone-macro-parentheses): the first argument is a declared name */
+#define guest_each_disk(item, vm)                                                                  \
+	for (const struct guest_disk *item = (vm)->disk; item < (vm)->disk + (vm)->disks; item++)
+#define guest_each_replica(item, vm)                                                               \
+	for (const struct drbd_replica *item = (vm)->replica;                                      \
+		item < (vm)->replica + (vm)->replicas; item++)
+/* The LVM volumes of one host. */
+#define guest_each_volume(item, facts)                                                             \
+	for (const struct host_volume *item = (facts)->volume;                                     \
+		item && item < (facts)->volume + (facts)->volumes; item++)
+/* NOLINTEND(bugprone-macro-parentheses) */
 
 #endif

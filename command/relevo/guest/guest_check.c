@@ -7,7 +7,6 @@
 
 #include "cli/arena.h"
 #include "guest/guest.h"
-#include "guest/hypervisor.h"
 #include "guest/vm_needs.h"
 #include "libvirt/virt_xml.h"
 #include "remote/plan.h"
@@ -40,8 +39,7 @@ void guest_check_needs(struct plan *plan, const struct guest *guest, const xmlNo
 
 	for (const struct vm_need *need = vm_needs_of_domain(domain, guest->uri).list; need;
 		need = need->next)
-		if ((need->classes & classes) &&
-			!hypervisor_is_xen_grub(need->name)) /* add names its package */
+		if (need->classes & classes)
 			shell_add(&commands, "relevo_check_need %s %s %s --bridge=NAME", need->kind,
 				need->detail, need->name);
 	if (commands.text)

@@ -20,7 +20,6 @@
 #include "guest/guest_read.h"
 #include "guest/hypervisor.h"
 #include "libvirt/virt_xml.h"
-#include "remote/host_facts.h"
 #include "remote/reply.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
@@ -29,29 +28,24 @@
 
 static void parse_capabilities(struct capabilities *hosts, int host, const char *text)
 {
-	xmlDoc *document = xml_read_bare(text, strlen(text));
-	const xmlNode *root = document ? xmlDocGetRootElement(document) : NULL;
+	const xmlNode *root =
+		xmlDocGetRootElement(arena_own_xml(xml_read_bare(text, strlen(text))));
 
-	hosts->text[host] = arena_printf("%s", text);
 	hosts->machine[host] = xml_text(xml_child(root, "machine"));
 	hosts->cpu[host] = "";
 	xml_each (mode, xml_child(root, "cpu"), "mode")
 		if (xml_is(mode, "name", "host-model"))
 			hosts->cpu[host] = xml_dump(mode, false);
-	xmlFreeDoc(document);
 }
 
 enum exit_code capabilities_read(struct capabilities *ret, const struct guest *guest)
 {
-	struct host_call calls[PLAN_HOSTS] = { 0 };
-	enum exit_code code = host_ask_all(calls, guest->self, guest->hosts, guest->count,
-		shell_command("relevo_domain_capabilities %s", hypervisor_kvm.uri));
+	enum exit_code code = guest_ask_hosts(guest,
+		shell_command("relevo_domain_capabilities %s", hypervisor_kvm.uri), ret->text);
 
 	ret->guest = guest;
-	for (int i = 0; i < guest->count; i++) {
-		parse_capabilities(ret, i, calls[i].text);
-		free(calls[i].text);
-	}
+	for (int i = 0; i < guest->count; i++)
+		parse_capabilities(ret, i, ret->text[i]);
 	return code;
 }
 

@@ -10,6 +10,7 @@
 #include "base/deadline.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
+#include "cli/format.h"
 #include "cli/message.h"
 #include "cli/words.h"
 #include "cluster/node_status.h"
@@ -146,4 +147,23 @@ enum exit_code guest_check_group_local(const struct guest *guest, const struct h
 	return cli_error(0, hint,
 		"cannot %s: '%s' and '%s' share the volume group '%s', which cannot be below DRBD",
 		action, host->host, sharer, group);
+}
+
+long long guest_round_to_extents(const struct host_group *group, long long bytes)
+{
+	long long extent = group && group->extent ? group->extent : 4 << 20;
+
+	return (bytes + extent - 1) / extent * extent;
+}
+
+enum exit_code guest_check_space(
+	const struct host_facts *host, const char *group, long long needed, const char *hint)
+{
+	const struct host_group *found = host_find_group(host, group);
+	long long missing = needed - (found ? found->free_bytes : 0);
+
+	if (missing <= 0)
+		return EXIT_OK;
+	return cli_error(0, hint, "the volume group '%s' on '%s' lacks %s", group, host->host,
+		format_size(missing));
 }

@@ -36,4 +36,11 @@ enum exit_code guest_check_group_local(const struct guest *guest, const struct h
 /* True if another host's group is this one: it has its UUID, and no disks with other WWNs only. */
 bool guest_is_same_group(const struct host_group *own, const char *uuid, const char *wwns);
 
+/* Rounds a size up to whole extents of a group, which may be NULL. */
+long long guest_round_to_extents(const struct host_group *group, long long bytes);
+
+/* Refuses if a host's group has fewer free bytes than `needed`. */
+enum exit_code guest_check_space(
+	const struct host_facts *host, const char *group, long long needed, const char *hint);
+
 #endif

@@ -31,13 +31,9 @@ const char *guest_seed_path(const char *name)
 
 bool guest_has_seed(const struct guest *guest, int host, const char *path)
 {
-	const char *owner;
-	size_t size;
-
-	if (!*guest->uuid || strcmp(path, guest_seed_path(guest->name)) != 0)
-		return false;
-	owner = reply_part(guest->reply[host], "seed", &size);
-	return size == strlen(guest->uuid) + 1 && strncmp(owner, guest->uuid, size - 1) == 0;
+	return *guest->uuid && strcmp(path, guest_seed_path(guest->name)) == 0 &&
+	       strcmp(reply_text(guest->reply[host], "seed"), arena_printf("%s\n", guest->uuid)) ==
+		       0;
 }
 
 static bool refers_to(const struct vm_definition *definition, const char *path)
@@ -55,10 +51,10 @@ static bool is_same_guest(const struct guest *guest, const struct vm_definition 
 
 	if (*domain->uuid && *guest->uuid)
 		return strcmp(domain->uuid, guest->uuid) == 0;
-	for (int i = 0; i < guest->disks; i++) {
-		if (guest->disk[i].read_only || !*guest->disk[i].path)
+	guest_each_disk (disk, guest) {
+		if (disk->read_only || !*disk->path)
 			continue;
-		if (refers_to(domain, guest->disk[i].path))
+		if (refers_to(domain, disk->path))
 			return true;
 		has_disk = true;
 	}
@@ -144,8 +140,8 @@ static enum exit_code check_xl_copies(const struct guest *guest)
 	for (int i = 0; guest->xml && i < guest->count; i++) {
 		size_t size;
 
-		reply_part(guest->reply[i], "file", &size);
-		if (size && strcmp(guest_host_definition(guest, i, &size), guest->text) != 0)
+		if (*reply_text(guest->reply[i], "file") &&
+			strcmp(guest_host_definition(guest, i, &size), guest->text) != 0)
 			return cli_error(0, "copy the right one to all hosts",
 				"'%s' differs between '%s' and '%s'", guest->file,
 				guest->hosts[guest->source], guest->hosts[i]);

@@ -46,22 +46,19 @@ static bool is_chosen(const struct guest *guest, const struct drbd_replica *repl
 {
 	int rating = rate_replica(guest, replica);
 
-	for (int i = 0; i < guest->replicas; i++) {
-		const struct drbd_replica *other = &guest->replica[i];
-
+	guest_each_replica (other, guest)
 		if (strcmp(other->mirror, replica->mirror) == 0 &&
 			other->number == replica->number &&
 			rate_replica(guest, other) + (other < replica ? 1 : 0) > rating)
 			return false;
-	}
 	return true;
 }
 
 /* Volumes of this path on two hosts are not replicas: either may have the current data. */
 static bool is_plain_disk(const struct guest *guest, const struct host_volume *volume)
 {
-	for (int i = 0; i < guest->disks; i++)
-		if (volume_same(guest->disk[i].path, volume->path))
+	guest_each_disk (disk, guest)
+		if (volume_same(disk->path, volume->path))
 			return true;
 	return false;
 }
@@ -70,6 +67,7 @@ bool guest_keeps_volume(
 	const struct guest *guest, bool keep_disks, int host, const struct host_volume *volume)
 {
 	const struct host_facts *facts = &guest->facts[host];
+	const struct drbd_replica *replica = guest_replica_on(guest, facts, volume->path);
 
 	if (guest_has_tag(guest, volume, GUEST_TAG_ADOPTED))
 		return true;
@@ -80,13 +78,6 @@ bool guest_keeps_volume(
 		return true;
 	if (is_given_up(guest, volume))
 		return false;
-	for (int i = 0; i < guest->replicas; i++) {
-		const struct drbd_replica *replica = &guest->replica[i];
-
-		if (replica->host == facts && volume_same(replica->backing, volume->path))
-			return is_chosen(guest, replica);
-		if (replica->host == facts && volume_same(replica->meta, volume->path))
-			return false;
-	}
-	return true;
+	return !replica ||
+	       (volume_same(replica->backing, volume->path) && is_chosen(guest, replica));
 }

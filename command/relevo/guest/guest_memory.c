@@ -175,13 +175,11 @@ enum exit_code guest_check_growth(
 
 enum exit_code guest_check_memory(const struct guest *guest, long long wanted)
 {
-	char needed[24], total[24];
-
 	for (int i = 0; i < guest->count; i++)
 		if (guest->facts[i].memory < wanted)
 			return cli_error(0, "choose less memory",
 				"'%s' has %s of memory, and '%s' is to have %s", guest->hosts[i],
-				format_bytes(total, guest->facts[i].memory), guest->name,
-				format_bytes(needed, wanted));
+				format_size(guest->facts[i].memory), guest->name,
+				format_size(wanted));
 	return EXIT_OK;
 }

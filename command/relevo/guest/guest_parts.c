@@ -11,10 +11,11 @@
 #include <string.h>
 #include <strings.h>
 
-#include "base/cleanup.h"
 #include "base/host_name.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cli/arena.h"
+#include "cli/words.h"
 #include "cli/xml_edit.h"
 #include "drbd/drbd.h"
 #include "guest/drbd/drbd_config.h"
@@ -24,6 +25,25 @@
 #include "remote/host_facts.h"
 #include "remote/reply.h"
 #include "remote/volume.h"
+
+enum guest_place guest_place_of_path(const char *path)
+{
+	if (strncmp(path, "/dev/drbd", strlen("/dev/drbd")) == 0)
+		return GUEST_ON_MIRROR;
+	if (strncmp(path, "/dev/", strlen("/dev/")) == 0)
+		return GUEST_ON_VOLUME;
+	return *path == '/' ? GUEST_IN_FILE : GUEST_ELSEWHERE;
+}
+
+const char *guest_resource_group(const xmlNode *primitive)
+{
+	return primitive ? cib_parameter(primitive, "volume_group") : "";
+}
+
+struct words guest_resource_mirrors(const xmlNode *primitive)
+{
+	return *words_split_list(primitive ? cib_parameter(primitive, "mirrors") : "");
+}
 
 const xmlNode *guest_find_drbd_volume(const struct guest *guest, const char *path)
 {
@@ -40,9 +60,8 @@ const xmlNode *guest_find_drbd_volume(const struct guest *guest, const char *pat
 
 static void add_mirror(struct guest *guest, const char *name)
 {
-	for (int i = 0; i < guest->mirrors; i++)
-		if (strcmp(guest->mirror[i], name) == 0)
-			return;
+	if (guest_has_mirror(guest, name))
+		return;
 	if (guest->mirrors < GUEST_MIRRORS && strlen(name) < DRBD_NAME_MAX)
 		snprintf(guest->mirror[guest->mirrors++], DRBD_NAME_MAX, "%s", name);
 	else
@@ -107,36 +126,66 @@ static void read_disk(struct guest *guest, const struct vm_reference *reference)
 			disk->place = GUEST_ON_VOLUME;
 }
 
-bool guest_has_tag(const struct guest *guest, const struct host_volume *volume, const char *suffix)
+const char *guest_tag(const struct guest *guest, const char *suffix)
 {
-	auto_free char *tag = guest_tag(guest->name);
-	auto_free char *tags = strdup(volume ? volume->tags : "");
-	char *rest = tags, *word;
+	char *name = (char *)arena_printf("%s", guest->name);
 
-	while ((word = strsep(&rest, ",")))
-		if (strncmp(word, tag, strlen(tag)) == 0 && strcmp(word + strlen(tag), suffix) == 0)
-			return true;
-	return false;
+	for (char *c = name; *c; c++)
+		if (!strchr("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_+.-",
+			    *c))
+			*c = '_';
+	return arena_printf(GUEST_TAG "%s%s", name, suffix);
 }
 
-char *guest_pending_disk(
-	const struct guest *guest, const struct host_volume *volume, const char *suffix)
+/* The suffixes of the VM's tag on a volume, which may be NULL. */
+static struct words list_suffixes(const struct guest *guest, const struct host_volume *volume)
 {
-	auto_free char *tag = guest_tag(guest->name);
-	auto_free char *tags = strdup(volume ? volume->tags : "");
-	char *rest = tags, *word, disk[32];
+	struct words suffixes = { 0 };
+	const struct words *tags;
+	const char *own;
 
-	while ((word = strsep(&rest, ",")))
-		if (strncmp(word, tag, strlen(tag)) == 0 &&
-			sscanf(word + strlen(tag), ".%31[a-z0-9]", disk) == 1 &&
-			strcmp(word + strlen(tag) + 1 + strlen(disk), suffix) == 0)
-			return strdup(disk);
+	if (!volume || !strstr(volume->tags, GUEST_TAG))
+		return suffixes;
+	tags = words_split_list(volume->tags);
+	own = guest_tag(guest, "");
+	for (int i = 0; i < tags->count; i++)
+		if (strncmp(tags->word[i], own, strlen(own)) == 0)
+			words_add(&suffixes, tags->word[i] + strlen(own));
+	return suffixes;
+}
+
+bool guest_has_tag(const struct guest *guest, const struct host_volume *volume, const char *suffix)
+{
+	struct words suffixes = list_suffixes(guest, volume);
+
+	return words_contain(&suffixes, suffix);
+}
+
+const struct host_volume *guest_find_tagged(const struct guest *guest, int host, const char *suffix)
+{
+	for (int i = 0; i < guest->count; i++)
+		guest_each_volume (volume, &guest->facts[i])
+			if ((host < 0 || host == i) && guest_has_tag(guest, volume, suffix))
+				return volume;
 	return NULL;
 }
 
-char *guest_find_pending_disk(const struct guest *guest, const char *suffix)
+const char *guest_pending_disk(
+	const struct guest *guest, const struct host_volume *volume, const char *suffix)
 {
-	char *found = NULL;
+	struct words suffixes = list_suffixes(guest, volume);
+	char disk[32];
+
+	for (int i = 0; i < suffixes.count; i++)
+		if (sscanf(suffixes.word[i], ".%31[a-z0-9]", disk) == 1 &&
+			strcmp(suffixes.word[i] + 1 + strlen(disk), suffix) == 0)
+			return arena_printf("%s", disk);
+	return NULL;
+}
+
+const char *guest_find_pending_disk(const struct guest *guest, const char *suffix)
+{
+	const char *found = NULL;
 
 	for (int i = 0; i < guest->count; i++)
 		for (int j = 0; j < guest->facts[i].volumes && !found; j++)
@@ -147,24 +196,9 @@ char *guest_find_pending_disk(const struct guest *guest, const char *suffix)
 /* True if a tag assigns the volume to the VM, even though the definition may not name the disk. */
 static bool is_tagged(const struct guest *guest, const struct host_volume *volume)
 {
-	auto_free char *adding = guest_pending_disk(guest, volume, GUEST_TAG_ADDING_DISK);
-	auto_free char *removing = guest_pending_disk(guest, volume, GUEST_TAG_REMOVING_DISK);
-
-	return adding || removing || guest_has_tag(guest, volume, "") ||
-	       guest_has_tag(guest, volume, GUEST_TAG_REMOVING);
-}
-
-char *guest_tag(const char *name)
-{
-	char *tag;
-
-	if (asprintf(&tag, GUEST_TAG "%s", name) < 0)
-		abort();
-	for (char *c = tag; *c; c++)
-		if (!strchr("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_+.-",
-			    *c))
-			*c = '_';
-	return tag;
+	return guest_pending_disk(guest, volume, GUEST_TAG_ADDING_DISK) ||
+	       guest_pending_disk(guest, volume, GUEST_TAG_REMOVING_DISK) ||
+	       guest_has_tag(guest, volume, "") || guest_has_tag(guest, volume, GUEST_TAG_REMOVING);
 }
 
 static void read_replica(struct guest *guest, const struct host_facts *host, const xmlNode *volume)
@@ -194,33 +228,14 @@ static void read_replica(struct guest *guest, const struct host_facts *host, con
 		guest->too_large = true;
 }
 
-/* Calls `visit` for each <volume> that a host's DRBD configuration gives to that host. */
-static void visit_replicas(struct guest *guest, const struct host_facts *host,
-	void (*visit)(struct guest *guest, const struct host_facts *host, const xmlNode *volume))
+/* A tag also finds the DRBD resource of a disk that the definition does not name. */
+static void add_tagged_mirrors(struct guest *guest, const struct host_facts *host)
 {
 	drbd_config_each (resource, host->drbd)
 		xml_each (volume, drbd_config_own_host(resource, host), "volume")
-			visit(guest, host, volume);
-}
-
-static void add_tagged_mirror(
-	struct guest *guest, const struct host_facts *host, const xmlNode *volume)
-{
-	const struct host_volume *backing_volume;
-	char backing[256];
-
-	xml_copy_text(backing, sizeof(backing), xml_child(volume, "disk"));
-	backing_volume = host_find_volume(host, backing);
-	if (backing_volume && is_tagged(guest, backing_volume))
-		add_mirror(guest, xml_get(volume->parent->parent, "name"));
-}
-
-static void add_own_replica(
-	struct guest *guest, const struct host_facts *host, const xmlNode *volume)
-{
-	for (int i = 0; i < guest->mirrors; i++)
-		if (xml_is(volume->parent->parent, "name", guest->mirror[i]))
-			read_replica(guest, host, volume);
+			if (is_tagged(guest,
+				    host_find_volume(host, xml_text(xml_child(volume, "disk")))))
+				add_mirror(guest, xml_get(resource, "name"));
 }
 
 void guest_find_parts(struct guest *guest)
@@ -234,9 +249,13 @@ void guest_find_parts(struct guest *guest)
 	for (; sscanf(list, " %128s%n", name, &length) == 1; list += length)
 		add_mirror(guest, name);
 	for (int i = 0; i < guest->count; i++)
-		visit_replicas(guest, &guest->facts[i], add_tagged_mirror);
+		add_tagged_mirrors(guest, &guest->facts[i]);
 	for (int i = 0; i < guest->count; i++)
-		visit_replicas(guest, &guest->facts[i], add_own_replica);
+		drbd_config_each (resource, guest->facts[i].drbd)
+			xml_each (
+				volume, drbd_config_own_host(resource, &guest->facts[i]), "volume")
+				if (guest_has_mirror(guest, xml_get(resource, "name")))
+					read_replica(guest, &guest->facts[i], volume);
 }
 
 const xmlNode *guest_mirror_primitive(const struct guest *guest, const char *mirror)
@@ -252,18 +271,10 @@ const xmlNode *guest_mirror_primitive(const struct guest *guest, const char *mir
 
 bool guest_is_unfinished(const struct guest *guest)
 {
-	for (int i = 0; i < guest->count; i++) {
-		size_t size;
-		const char *text = reply_part(guest->reply[i], "file", &size);
-
-		if (memmem(text, size, GUEST_UNFINISHED, strlen(GUEST_UNFINISHED)))
+	for (int i = 0; i < guest->count; i++)
+		if (strstr(reply_text(guest->reply[i], "file"), GUEST_UNFINISHED))
 			return true;
-		for (int j = 0; j < guest->facts[i].volumes; j++)
-			if (guest_has_tag(guest, &guest->facts[i].volume[j], "") ||
-				guest_has_tag(guest, &guest->facts[i].volume[j], GUEST_TAG_ADOPTED))
-				return true;
-	}
-	return false;
+	return guest_find_tagged(guest, -1, "") || guest_find_tagged(guest, -1, GUEST_TAG_ADOPTED);
 }
 
 bool guest_has_mirror(const struct guest *guest, const char *name)
@@ -289,19 +300,26 @@ static bool backs_other_resource(const struct guest *guest, int host, const char
 	return false;
 }
 
+const struct drbd_replica *guest_replica_on(
+	const struct guest *guest, const struct host_facts *facts, const char *path)
+{
+	guest_each_replica (replica, guest)
+		if (replica->host == facts &&
+			(volume_same(replica->backing, path) || volume_same(replica->meta, path)))
+			return replica;
+	return NULL;
+}
+
 /* True if the VM's definition or one of its DRBD resources names the volume on this host. */
 static bool names_volume(const struct guest *guest, int host, const char *path)
 {
-	for (int i = 0; i < guest->replicas; i++)
-		if (guest->replica[i].host == &guest->facts[host] &&
-			(volume_same(guest->replica[i].backing, path) ||
-				volume_same(guest->replica[i].meta, path)))
+	if (guest_replica_on(guest, &guest->facts[host], path))
+		return true;
+	guest_each_disk (disk, guest)
+		if (disk->place == GUEST_ON_VOLUME && !disk->read_only &&
+			volume_same(disk->path, path))
 			return true;
-	for (int i = 0; i < guest->disks; i++)
-		if (guest->disk[i].place == GUEST_ON_VOLUME && !guest->disk[i].read_only &&
-			volume_same(guest->disk[i].path, path))
-			return true;
-	return guest->primitive && *cib_parameter(guest->primitive, "volume_group") &&
+	return *guest_resource_group(guest->primitive) &&
 	       volume_same(cib_parameter(guest->primitive, "firmware_store"), path);
 }
 
@@ -314,49 +332,31 @@ bool guest_has_volume(const struct guest *guest, int host, const struct host_vol
 
 const char *guest_job(const struct guest *guest, int host)
 {
-	static char name[64];
-	size_t size;
-	const char *text = reply_part(guest->reply[host], "job", &size);
-	const char *at = memmem(text, size, "Operation:", 10);
+	const char *at = strstr(reply_text(guest->reply[host], "job"), "Operation:");
+	char name[64];
 
-	return at && sscanf(at, "Operation: %63[^\n\1]", name) == 1 ? name : "";
+	return at && sscanf(at, "Operation: %63[^\n]", name) == 1 ? arena_printf("%s", name) : "";
 }
 
 bool guest_has_bridge(const struct guest *guest, int host, const char *name)
 {
-	size_t size;
-	const char *list = reply_part(guest->reply[host], "bridges", &size);
-	auto_free char *line = NULL;
-
-	if (asprintf(&line, "/sys/class/net/%s/bridge\n", name) < 0)
-		abort();
-	return memmem(list, size, line, strlen(line));
+	return strstr(reply_text(guest->reply[host], "bridges"),
+		arena_printf("/sys/class/net/%s/bridge\n", name));
 }
 
 bool guest_is_defined(const struct guest *guest, int host)
 {
-	size_t size;
-	const char *text = reply_part(guest->reply[host], "defined", &size);
-	auto_free char *copy = strndup(text, size);
-	char *rest = copy, *line;
+	struct words names = reply_lines(guest->reply[host], "defined");
 
-	while ((line = strsep(&rest, "\n")))
-		if (strcmp(line, guest->domain) == 0)
-			return true;
-	return false;
+	return words_contain(&names, guest->domain);
 }
 
 bool guest_definitions_match(const struct guest *guest)
 {
-	size_t first, size;
-	const char *one = guest->count ? reply_part(guest->reply[0], "file", &first) : "";
-
-	for (int i = 1; i < guest->count; i++) {
-		const char *other = reply_part(guest->reply[i], "file", &size);
-
-		if (size != first || memcmp(one, other, size) != 0)
+	for (int i = 1; i < guest->count; i++)
+		if (strcmp(reply_text(guest->reply[0], "file"),
+			    reply_text(guest->reply[i], "file")) != 0)
 			return false;
-	}
 	return true;
 }
 
@@ -371,14 +371,13 @@ int guest_host_number(const struct guest *guest, const char *host)
 long long guest_disk_size(const struct guest *guest, const struct guest_disk *disk)
 {
 	int host = guest_host_number(guest, guest->on);
-	size_t size;
-	const char *part = host < 0 ? "" : reply_part(guest->reply[host], "disks", &size);
-	auto_free char *copy = strndup(part, host < 0 ? 0 : size);
-	char *rest = copy, *line, name[32];
+	struct words lines = reply_lines(host < 0 ? "" : guest->reply[host], "disks");
+	char name[32];
 	long long bytes;
 
-	while ((line = strsep(&rest, "\n")))
-		if (sscanf(line, " %31s %lld", name, &bytes) == 2 && strcmp(name, disk->name) == 0)
+	for (int i = 0; i < lines.count; i++)
+		if (sscanf(lines.word[i], " %31s %lld", name, &bytes) == 2 &&
+			strcmp(name, disk->name) == 0)
 			return bytes;
 	return 0;
 }
@@ -397,22 +396,25 @@ bool guest_owns_image(const struct guest *guest, int host, const struct guest_di
 
 const struct guest_disk *guest_find_disk(const struct guest *guest, const char *name)
 {
-	for (int i = 0; i < guest->disks; i++)
-		if (strcmp(guest->disk[i].name, name) == 0)
-			return &guest->disk[i];
+	guest_each_disk (disk, guest)
+		if (strcmp(disk->name, name) == 0)
+			return disk;
 	return NULL;
 }
 
-char *guest_running_xml(const struct guest *guest)
+const char *guest_running_xml(const struct guest *guest)
 {
-	for (int i = 0; i < guest->count; i++) {
-		size_t size;
-		const char *text = reply_part(guest->reply[i], "running", &size);
+	int host = guest_host_number(guest, guest->on);
+	const char *text = host < 0 ? "" : reply_text(guest->reply[host], "running");
 
-		if (size && host_name_equal(guest->hosts[i], guest->on))
-			return strndup(text, size);
-	}
-	return NULL;
+	return *text ? text : NULL;
+}
+
+xmlDoc *guest_running(const struct guest *guest)
+{
+	const char *text = guest_running_xml(guest);
+
+	return text ? arena_own_xml(xml_read(text, strlen(text))) : NULL;
 }
 
 xmlNode *guest_disk_element(const xmlDoc *document, const char *name, const char *path)

@@ -6,28 +6,46 @@
 #include <libxml/tree.h>
 #include <stdbool.h>
 
+#include "cli/words.h"
 #include "guest/guest.h"
 #include "remote/host_facts.h"
 
 /* Fills in the disks, DRBD resources and replicas from the data that guest_read() has collected. */
 void guest_find_parts(struct guest *guest);
 
+/* What a path is on, by its name alone. Any device but DRBD's counts as a volume. */
+enum guest_place guest_place_of_path(const char *path);
+
+/* The volume group whose volumes the agent of a VM's resource activates, or "". */
+const char *guest_resource_group(const xmlNode *primitive);
+
+/* The DRBD resources that the agent of a VM's resource promotes. The resource may be NULL. */
+struct words guest_resource_mirrors(const xmlNode *primitive);
+
+/* The first replica of the host that has its data or metadata on this volume, or NULL. */
+const struct drbd_replica *guest_replica_on(
+	const struct guest *guest, const struct host_facts *facts, const char *path);
+
 /* The primitive that manages a DRBD resource, or NULL. */
 const xmlNode *guest_mirror_primitive(const struct guest *guest, const char *mirror);
 
-/* The VM's LVM tag, which the caller frees; and whether a volume (or NULL) has it with a suffix. */
-char *guest_tag(const char *name);
+/* The VM's LVM tag with a suffix, and whether a volume (or NULL) has that tag. */
+const char *guest_tag(const struct guest *guest, const char *suffix);
 bool guest_has_tag(const struct guest *guest, const struct host_volume *volume, const char *suffix);
+
+/* The first volume of a host with that tag, or NULL. With the host -1, the first of any host. */
+const struct host_volume *guest_find_tagged(
+	const struct guest *guest, int host, const char *suffix);
 
 /*
  * The name of the disk that a volume's tag marks as being added or removed, according to `suffix`.
- * Returns NULL without such a tag. The caller frees the name.
+ * Returns NULL without such a tag.
  */
-char *guest_pending_disk(
+const char *guest_pending_disk(
 	const struct guest *guest, const struct host_volume *volume, const char *suffix);
 
 /* The same for any volume of the VM's hosts. */
-char *guest_find_pending_disk(const struct guest *guest, const char *suffix);
+const char *guest_find_pending_disk(const struct guest *guest, const char *suffix);
 
 /* True if `relevo add` was interrupted. A libvirt domain of that name must then not be removed. */
 bool guest_is_unfinished(const struct guest *guest);
@@ -41,8 +59,9 @@ bool guest_has_volume(const struct guest *guest, int host, const struct host_vol
 /* The index of a host, or -1. */
 int guest_host_number(const struct guest *guest, const char *host);
 
-/* The live XML of the VM, or NULL if it does not run. The caller frees it. */
-char *guest_running_xml(const struct guest *guest);
+/* The live XML of the VM, or NULL if it does not run; as text, and parsed. */
+const char *guest_running_xml(const struct guest *guest);
+xmlDoc *guest_running(const struct guest *guest);
 
 /* The disk with this target name, or NULL. */
 const struct guest_disk *guest_find_disk(const struct guest *guest, const char *name);

@@ -24,6 +24,7 @@
 #include "cluster/allow_list.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/constraints.h"
+#include "cluster/host_lookup.h"
 #include "cluster/node_status.h"
 #include "cluster/resource_status.h"
 #include "guest/guest.h"
@@ -49,10 +50,8 @@
 /* The next VM resource after `node` (NULL: the first) whose definition is called NAME.xml. */
 static const xmlNode *next_by_file(const xmlNode *cib, const xmlNode *node, const char *name)
 {
-	auto_free char *suffix = NULL;
+	const char *suffix = arena_printf("/%s.xml", name);
 
-	if (asprintf(&suffix, "/%s.xml", name) < 0)
-		abort();
 	while ((node = cib_next_primitive(cib, node))) {
 		const char *file = cib_parameter(node, "config");
 
@@ -98,17 +97,6 @@ static struct words list_vm_hosts(const xmlNode *cib)
 	return hosts.count && knows_vm_hosts(cib) ? hosts : all;
 }
 
-/* True if a list such as "a,b" has this host. */
-static bool is_listed(const char *list, const char *host)
-{
-	const struct words *names = words_split_list(list);
-
-	for (int i = 0; i < names->count; i++)
-		if (host_name_equal(names->word[i], host))
-			return true;
-	return false;
-}
-
 static void add_host(struct guest *guest, const char *name)
 {
 	guest->hosts[guest->count++] = name;
@@ -127,11 +115,9 @@ static void keep_hypervisors(struct guest *guest, const struct deadline *deadlin
 	host_call_all(guest->self, calls, count, deadline);
 	guest->count = 0;
 	guest->all = "";
-	for (int i = 0; i < count; i++) {
-		if (strcmp(calls[i].text, "none\n") != 0)
+	for (int i = 0; i < count; i++)
+		if (strcmp(arena_own(calls[i].text), "none\n") != 0)
 			add_host(guest, calls[i].host);
-		free(calls[i].text);
-	}
 }
 
 /* Without --zone, a pool is that of this host's zone. A pair is taken as it is, even with a host
@@ -171,8 +157,15 @@ static enum exit_code find_hosts(struct guest *guest, const struct guest_wish *w
 	struct words chosen = { 0 };
 
 	if (wish && wish->hosts) {
+		struct words *names = words_split_list(wish->hosts);
+
+		for (int i = 0; i < names->count; i++) {
+			names->word[i] = host_require_in_cib(cib, names->word[i]);
+			if (!names->word[i])
+				return EXIT_REFUSED;
+		}
 		cib_each_node (node, cib)
-			if (is_listed(wish->hosts, xml_get(node, "uname")))
+			if (words_contain(names, xml_get(node, "uname")))
 				words_add(&chosen, xml_get(node, "uname"));
 	} else if (guest->primitive) {
 		chosen = host_list_holders(guest->primitive);
@@ -194,8 +187,8 @@ static void read_xml(struct guest *guest, int host)
 
 	if (domain_xml_parse(text, size, &domain, &why) < 0)
 		return;
-	guest->xml = xml_read(text, size);
-	guest->text = strndup(text, size);
+	guest->xml = arena_own_xml(xml_read(text, size));
+	guest->text = arena_printf("%.*s", (int)size, text);
 	guest->source = host;
 	snprintf(guest->domain, sizeof(guest->domain), "%s", domain.name);
 	snprintf(guest->uuid, sizeof(guest->uuid), "%s", domain.uuid);
@@ -258,14 +251,23 @@ static void query_other_hosts(struct guest *guest, struct commands query)
 			guest->unreachable = calls[i].host;
 		guest->silence[guest->queried] = calls[i].status != 0 ? calls[i].why : NULL;
 		guest->hosts[guest->queried] = calls[i].host;
-		guest->reply[guest->queried++] = calls[i].text;
+		guest->reply[guest->queried++] = arena_own(calls[i].text);
 	}
+}
+
+enum exit_code guest_ask_hosts(const struct guest *guest, struct commands query, const char *ret[])
+{
+	struct host_call calls[PLAN_HOSTS] = { 0 };
+	enum exit_code code = host_ask_all(calls, guest->self, guest->hosts, guest->count, query);
+
+	for (int i = 0; i < guest->count; i++)
+		ret[i] = arena_own(calls[i].text);
+	return code;
 }
 
 static enum exit_code query_hosts(struct guest *guest, bool is_new)
 {
 	struct commands query;
-	struct host_call calls[PLAN_HOSTS] = { 0 };
 	enum exit_code code =
 		host_facts_read(guest->facts, guest->self, guest->hosts, guest->count);
 
@@ -273,19 +275,14 @@ static enum exit_code query_hosts(struct guest *guest, bool is_new)
 		guest->uri = guest_hypervisor(guest)->uri;
 	query = facts_command(guest);
 	if (code == EXIT_OK)
-		code = host_ask_all(calls, guest->self, guest->hosts, guest->count, query);
-	for (int i = 0; i < guest->count; i++) {
-		size_t size;
-
-		guest->reply[i] = calls[i].text;
-		if (code == EXIT_OK && host_name_equal(guest->hosts[i], guest->on) &&
-			!*reply_part(guest->reply[i], "running", &size))
-			code = cli_error(0,
-				guest_hypervisor(guest) == &hypervisor_xen
-					? "is it overloaded or stopped, or has xl started the guest?"
-					: "is it overloaded, or stopped?",
-				"libvirt on '%s' does not report on '%s'", guest->on, guest->name);
-	}
+		code = guest_ask_hosts(guest, query, guest->reply);
+	if (code == EXIT_OK && guest_host_number(guest, guest->on) >= 0 &&
+		!guest_running_xml(guest))
+		return cli_error(0,
+			guest_hypervisor(guest) == &hypervisor_xen
+				? "is it overloaded or stopped, or has xl started the guest?"
+				: "is it overloaded, or stopped?",
+			"libvirt on '%s' does not report on '%s'", guest->on, guest->name);
 	guest->queried = guest->count;
 	if (code == EXIT_OK && !is_new && !guest_has_private_disks(guest))
 		query_other_hosts(guest, query);
@@ -298,7 +295,7 @@ static enum exit_code fetch_model(struct guest *guest, const char *like)
 	const xmlNode *model = find_primitive(xmlDocGetRootElement(guest->cib), like);
 	const char *host = allow_list_local_host(model), *file;
 	auto_free char *text = NULL;
-	char why[REASON_MAX], *reply;
+	char why[REASON_MAX];
 
 	if (!host || host_name_equal(host, guest->hosts[0]))
 		return EXIT_OK;
@@ -307,10 +304,7 @@ static enum exit_code fetch_model(struct guest *guest, const char *like)
 	if (!text)
 		return cli_error(0, "name another VM with --like",
 			"cannot read the definition of '%s' on '%s': %s", like, host, why);
-	if (asprintf(&reply, "\1other %s\n%s%s", file, text, guest->reply[0]) < 0)
-		abort();
-	free(guest->reply[0]);
-	guest->reply[0] = reply;
+	guest->reply[0] = arena_printf("\1other %s\n%s%s", file, text, guest->reply[0]);
 	return EXIT_OK;
 }
 
@@ -343,6 +337,8 @@ static enum exit_code read_cluster(struct guest *guest, const struct deadline *d
 		r = cluster_parse(&calls[1], &guest->monitor);
 	free(calls[0].text);
 	free(calls[1].text);
+	arena_own_xml(guest->cib);
+	arena_own_xml(guest->monitor);
 	if (r == 0)
 		r = status_check_size(monitor_status(guest->monitor), calls[1].why);
 	if (r < 0)
@@ -362,24 +358,6 @@ static enum exit_code read_cluster(struct guest *guest, const struct deadline *d
 		guest->file = hypervisor_resource_file(guest->primitive);
 	snprintf(guest->on, sizeof(guest->on), "%s",
 		status_active_node(monitor_status(guest->monitor), guest->id));
-	return EXIT_OK;
-}
-
-/* Each name in a list such as "a,b" must be that of a chosen host. */
-static enum exit_code check_listed(const struct guest *guest, const char *list)
-{
-	const struct words *names = words_split_list(list ? list : "");
-
-	for (int i = 0; i < names->count; i++) {
-		const char *name = names->word[i];
-		char nodes[NAME_LIST_MAX] = "";
-
-		if (guest_host_number(guest, name) >= 0)
-			continue;
-		cib_each_node (node, xmlDocGetRootElement(guest->cib))
-			name_list_add(nodes, "there are ", xml_get(node, "uname"));
-		return cli_error(0, nodes, "the cluster has no node '%s'", name);
-	}
 	return EXIT_OK;
 }
 
@@ -441,12 +419,9 @@ static bool has_disk_outside(const struct guest *guest, const char *group)
 
 bool guest_has_private_disks(const struct guest *guest)
 {
-	const char *group;
+	const char *group = guest_resource_group(guest->primitive);
 
-	if (!guest->primitive || !guest_is_local(guest))
-		return false;
-	group = cib_parameter(guest->primitive, "volume_group");
-	return *group && !has_disk_outside(guest, group) &&
+	return *group && guest_is_local(guest) && !has_disk_outside(guest, group) &&
 	       !guest_find_group_sharer(guest, guest->facts, group);
 }
 
@@ -454,7 +429,7 @@ bool guest_has_private_disks(const struct guest *guest)
 static bool has_vm_with_failover(const xmlNode *cib)
 {
 	cib_each_of_agent (vm, cib, guest_agents)
-		if (*cib_parameter(vm, "mirrors") || allow_list_is_pool(allow_list_find(vm)))
+		if (guest_resource_mirrors(vm).count || allow_list_is_pool(allow_list_find(vm)))
 			return true;
 	return false;
 }
@@ -494,27 +469,6 @@ static enum exit_code check_host_count(const struct guest *guest, const struct g
 	return cli_error(0, hint, "'%s' needs two hosts, and not %d", guest->name, guest->count);
 }
 
-/* True if a host has the definition of the VM, or a volume with one of its tags. */
-static bool has_leftover(const struct guest *guest, int host)
-{
-	size_t size;
-
-	reply_part(guest->reply[host], "file", &size);
-	for (int i = 0; i < guest->facts[host].volumes; i++)
-		if (guest_has_tag(guest, &guest->facts[host].volume[i], ""))
-			return true;
-	return size > 0;
-}
-
-/* True if libvirt on a host has a domain with the VM's name. */
-static bool has_domain(const struct guest *guest, int host)
-{
-	size_t size;
-	const char *text = reply_part(guest->reply[host], "running", &size);
-
-	return memchr(text, '<', size) != NULL;
-}
-
 /*
  * A VM has no allow list after an interrupted relevo add, or if its resource was deleted. On a host
  * that has nothing of it, the volumes and files that have the same paths are not its own. A VM that
@@ -528,7 +482,8 @@ static void narrow_to_leftovers(struct guest *guest)
 	if (guest->primitive || !guest->xml || guest->mirrors)
 		return;
 	for (int i = 0; i < guest->count; i++)
-		if (has_leftover(guest, i) || (was_complete && has_domain(guest, i)))
+		if (*reply_text(guest->reply[i], "file") || guest_find_tagged(guest, i, "") ||
+			(was_complete && strchr(reply_text(guest->reply[i], "running"), '<')))
 			words_add(&hosts, guest->hosts[i]);
 	if (!hosts.count || hosts.count == guest->count)
 		return;
@@ -583,8 +538,6 @@ static enum exit_code read_guest(struct guest *ret, const char *name, const stru
 		drop_offline_hosts(ret);
 	if (code == EXIT_OK)
 		code = check_nodes(ret);
-	if (code == EXIT_OK)
-		code = check_listed(ret, hosts);
 	if (code == EXIT_OK && is_new && !hosts && ret->count > 2)
 		keep_hypervisors(ret, deadline);
 	if (code == EXIT_OK && is_new)
@@ -632,21 +585,15 @@ void guest_keep_hosts(struct guest *guest, const struct words *hosts)
 	guest->count = 0;
 	guest->all = "";
 	for (int i = 0; i < count; i++) {
-		if (!words_contain(hosts, guest->hosts[i])) {
-			free(guest->reply[i]);
+		if (!words_contain(hosts, guest->hosts[i]))
 			continue;
-		}
 		guest->facts[guest->count] = guest->facts[i];
 		guest->reply[guest->count] = guest->reply[i];
 		add_host(guest, guest->hosts[i]);
 	}
-	for (int i = count; i < guest->queried; i++)
-		free(guest->reply[i]);
 	guest->queried = guest->count;
 	guest->users = arena_alloc(sizeof(*guest->users));
 	guest_groups_forget();
-	free(guest->text);
-	xmlFreeDoc(guest->xml);
 	guest->text = NULL;
 	guest->xml = NULL;
 	*guest->domain = *guest->uuid = '\0';
@@ -654,17 +601,4 @@ void guest_keep_hosts(struct guest *guest, const struct words *hosts)
 	guest->source = guest->disks = guest->mirrors = guest->replicas = 0;
 	read_definition(guest);
 	guest_find_parts(guest);
-}
-
-void guest_free(struct guest *guest)
-{
-	for (int i = 0; i < guest->queried; i++)
-		free(guest->reply[i]);
-	free(guest->text);
-	if (guest->xml)
-		xmlFreeDoc(guest->xml);
-	if (guest->cib)
-		xmlFreeDoc(guest->cib);
-	if (guest->monitor)
-		xmlFreeDoc(guest->monitor);
 }

@@ -9,13 +9,10 @@
 #include "cli/message.h"
 #include "cli/words.h"
 #include "guest/guest.h"
+#include "remote/shell.h"
 
-/*
- * Reads a VM, and reports a failure. It also succeeds if only parts of the VM remain. The caller
- * calls guest_free().
- */
+/* Reads a VM, and reports a failure. It also succeeds if only parts of the VM remain. */
 enum exit_code guest_read(struct guest *ret, const char *name, const struct deadline *deadline);
-void guest_free(struct guest *guest);
 
 /* The same, but it leaves out the hosts that are down, instead of refusing. */
 enum exit_code guest_read_online(
@@ -36,6 +33,9 @@ struct guest_wish {
 enum exit_code guest_read_new(struct guest *ret, const char *name, const struct guest_wish *wish,
 	const struct deadline *deadline);
 
+/* Runs a query on all of the VM's hosts, and reports a failure. The replies are in the arena. */
+enum exit_code guest_ask_hosts(const struct guest *guest, struct commands query, const char *ret[]);
+
 /* True for a VM without failover, on the local disks of its one host; also for such a new VM. */
 bool guest_is_local(const struct guest *guest);
 
@@ -50,5 +50,11 @@ void guest_keep_hosts(struct guest *guest, const struct words *hosts);
 
 /* Reads only what the cluster knows of a VM. This also works while one of its hosts is down. */
 enum exit_code guest_locate(struct guest *ret, const char *name, const struct deadline *deadline);
+
+/* Does nothing, because the arena owns a guest. */
+static inline void guest_free(struct guest *guest)
+{
+	(void)guest;
+}
 
 #endif

@@ -92,19 +92,16 @@ static void renew_nic(xmlNode *nic)
 {
 	unsigned char bytes[3];
 	char address[18];
-	xmlNode *mac, *link;
 
 	fill_random(bytes, sizeof(bytes));
 	snprintf(address, sizeof(address), "52:54:00:%02x:%02x:%02x", bytes[0], bytes[1], bytes[2]);
 	xml_remove_all(nic, "target"); /* the name of the tap device on the host */
 	xml_remove_all(nic, "mac");
-	mac = xmlNewChild(nic, NULL, TEXT("mac"), NULL);
-	xmlSetProp(mac, TEXT("address"), TEXT(address));
+	xml_add(nic, "mac", "address", address, NULL);
 	if (xml_is(nic, "type", "hostdev"))
 		return;
 	xml_remove_all(nic, "link");
-	link = xmlNewChild(nic, NULL, TEXT("link"), NULL);
-	xmlSetProp(link, TEXT("state"), TEXT("down"));
+	xml_add(nic, "link", "state", "down", NULL);
 }
 
 /* SCSI passthrough works only with the original LUN. libvirt or qemu refuses it elsewhere. */
@@ -127,29 +124,23 @@ static void write_disk(xmlNode *disk, const struct guest_xml_disk *target)
 		convert_lun_to_disk(disk);
 	for (size_t i = 0; i < sizeof(old) / sizeof(*old); i++)
 		xml_remove_all(disk, old[i]);
-	if (!driver) {
-		driver = xmlNewChild(disk, NULL, TEXT("driver"), NULL);
-		xmlSetProp(driver, TEXT("name"), TEXT("qemu"));
-	}
+	if (!driver)
+		driver = xml_add(disk, "driver", "name", "qemu", NULL);
 	xmlSetProp(driver, TEXT("type"), TEXT(target->format));
 	if (strcmp(target->format, "qcow2") != 0) {
 		xml_remove_all(driver, "metadata_cache");
 		xml_set(driver, "discard_no_unref", NULL);
 	}
 	xmlSetProp(disk, TEXT("type"), TEXT(target->block ? "block" : "file"));
-	source = xmlNewChild(disk, NULL, TEXT("source"), NULL);
-	xmlSetProp(source, TEXT(target->block ? "dev" : "file"), TEXT(target->place));
+	xml_add(disk, "source", target->block ? "dev" : "file", target->place, NULL);
 }
 
-static void write_disks(xmlNode *devices, const struct guest_xml *guest)
+static void write_disks(const xmlNode *domain, const struct guest_xml *guest)
 {
-	for (xmlNode *disk = xml_child(devices, "disk"); disk; disk = xml_next(disk, "disk")) {
-		const char *name = xml_get(xml_child(disk, "target"), "dev");
-
+	vm_each_disk (disk, domain)
 		for (int i = 0; i < guest->count; i++)
-			if (strcmp(name, guest->disks[i].name) == 0)
-				write_disk(disk, &guest->disks[i]);
-	}
+			if (strcmp(disk.target, guest->disks[i].name) == 0)
+				write_disk(disk.element, &guest->disks[i]);
 }
 
 /* Only for an emulated TPM with an explicit path. libvirt finds the others by the VM's UUID. */
@@ -215,12 +206,10 @@ static void write_sysinfo_uuid(const xmlNode *domain, const char *uuid)
 
 char *guest_xml_write(const char *text, size_t size, const struct guest_xml *guest, bool is_copy)
 {
-	xmlDoc *document = xml_read(text, size);
+	xmlDoc *document = arena_own_xml(xml_read(text, size));
 	xmlNode *root = xmlDocGetRootElement(document), *devices = xml_child(root, "devices");
 	xmlNode *os = xml_child(root, "os");
-	xmlChar *changed = NULL;
-	char *ret, id[37];
-	int length;
+	char id[37];
 
 	set_text(root, "name", guest->name);
 	set_text(root, "uuid", guest->uuid);
@@ -233,12 +222,8 @@ char *guest_xml_write(const char *text, size_t size, const struct guest_xml *gue
 		set_nvram_path(xml_child(os, "nvram"), guest->firmware.variables);
 	if (is_copy)
 		renew_devices(devices, &guest->firmware);
-	write_disks(devices, guest);
-	xmlDocDumpMemory(document, &changed, &length);
-	ret = changed ? strdup((char *)changed) : NULL;
-	xmlFree(changed);
-	xmlFreeDoc(document);
-	return ret;
+	write_disks(root, guest);
+	return xml_write(document);
 }
 
 bool guest_xml_uses_io_uring(const xmlDoc *definition)

@@ -161,8 +161,7 @@ const struct hypervisor *hypervisor_of_resource(const struct guest *guest, const
 	return found;
 }
 
-/* This host, or else the first. */
-static const struct host_facts *find_reference(const struct guest *guest)
+const struct host_facts *guest_nearest_host(const struct guest *guest)
 {
 	for (int i = 0; i < guest->count; i++)
 		if (host_name_equal(guest->hosts[i], guest->self))
@@ -174,7 +173,7 @@ const struct hypervisor *guest_hypervisor(const struct guest *guest)
 {
 	if (guest->primitive)
 		return hypervisor_of_resource(guest, guest->primitive);
-	return hypervisor_of_host(find_reference(guest));
+	return hypervisor_of_host(guest_nearest_host(guest));
 }
 
 struct words hypervisor_list_hosts(const struct guest *guest)
@@ -191,7 +190,7 @@ struct words hypervisor_list_hosts(const struct guest *guest)
 enum exit_code hypervisor_check_host(const struct guest *guest, const struct host_facts *facts)
 {
 	const struct hypervisor *own = guest_hypervisor(guest), *other = hypervisor_of_host(facts);
-	const struct host_facts *reference = find_reference(guest);
+	const struct host_facts *reference = guest_nearest_host(guest);
 	const char *hint = "choose hosts with the same hypervisor";
 
 	if (own == other)

@@ -65,6 +65,9 @@ const struct vm_definition *guest_resource_definition(
 const struct hypervisor *hypervisor_of_resource(
 	const struct guest *guest, const xmlNode *primitive);
 
+/* Of the VM's hosts, the one on which this command runs, or else the first. */
+const struct host_facts *guest_nearest_host(const struct guest *guest);
+
 /* Of this VM. One that is not in the CIB has that of this host, or else of its first host. */
 const struct hypervisor *guest_hypervisor(const struct guest *guest);
 

@@ -23,6 +23,7 @@
 #include "cli/xml_edit.h"
 #include "cluster/cluster_tools.h"
 #include "guest/drbd/drbd_config.h"
+#include "guest/guest_parts.h"
 #include "guest/hypervisor.h"
 #include "guest/online_hosts.h"
 #include "guest/vm_definition.h"
@@ -236,15 +237,13 @@ static const char *find_libvirt_definition(const struct storage_user *user)
 }
 
 /* A resource may use each volume of the DRBD resources that it names. */
-static void add_mirrors(struct reader *reader, const char *list)
+static void add_mirrors(struct reader *reader, struct words names)
 {
-	const struct words *names = words_split_list(list);
-
-	for (int i = 0; i < names->count; i++) {
-		const xmlNode *resource = drbd_config_find(reader->facts.drbd, names->word[i]);
+	for (int i = 0; i < names.count; i++) {
+		const xmlNode *resource = drbd_config_find(reader->facts.drbd, names.word[i]);
 
 		append_use(plain_use(reader, STORAGE_LAYER, NULL),
-			arena_printf(STORAGE_DRBD_PREFIX "%s", names->word[i]));
+			arena_printf(STORAGE_DRBD_PREFIX "%s", names.word[i]));
 		xml_each (volume, drbd_config_own_host(resource, &reader->facts), "volume")
 			if (!reader->user->has_definition)
 				add_path(reader, STORAGE_LAYER, drbd_device(volume));
@@ -321,7 +320,7 @@ static void add_resource(struct reader *reader, const xmlNode *primitive)
 				cib_parameter(primitive, "lvname")));
 	if (cib_kind(primitive) == KIND_GUEST)
 		add_guest(reader, primitive);
-	add_mirrors(reader, cib_parameter(primitive, "mirrors"));
+	add_mirrors(reader, guest_resource_mirrors(primitive));
 }
 
 /* While the host has none of the floating addresses, any floating section may become its own. */

@@ -87,6 +87,13 @@ xmlNode *vm_first_device(const xmlNode *domain, const char *name)
 	return xml_child(xml_child(domain, "devices"), name);
 }
 
+const char *vm_image_format(const char *format)
+{
+	if (strcmp(format, "vhd") == 0)
+		return "vpc";
+	return *format ? format : "raw";
+}
+
 xmlNode *vm_next_source(const xmlNode *source)
 {
 	return xml_next(source, "source");

@@ -92,4 +92,7 @@ xmlNode *vm_next_source(const xmlNode *source);
  */
 struct vm_reference vm_find_disk(const xmlNode *domain, const char *target, const char *path);
 
+/* The name by which qemu-img knows the `format` of a disk. */
+const char *vm_image_format(const char *format);
+
 #endif

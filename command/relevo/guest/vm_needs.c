@@ -2,6 +2,7 @@
 /* vm_needs: a definition may be hand-written, so an unknown device keeps the VM out of a pool. */
 #include "guest/vm_needs.h"
 
+#include <ctype.h>
 #include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,7 +13,9 @@
 #include "cli/arena.h"
 #include "cli/xml_edit.h"
 #include "cluster/constraints.h"
+#include "guest/guest.h"
 #include "guest/guest_firmware.h"
+#include "guest/guest_parts.h"
 #include "guest/hypervisor.h"
 #include "guest/vm_definition.h"
 #include "guest/vm_portable.h"
@@ -73,7 +76,7 @@ static void require_path(struct collector *collector, unsigned classes, const ch
 {
 	if (strncmp(path, "/dev/", 5) == 0 && !is_named_by_wwn(path))
 		classes |= NEED_STRICT;
-	require(collector, classes, "path", "-", path);
+	require(collector, classes, hypervisor_is_xen_grub(path) ? "grub" : "path", "-", path);
 	add_once(&collector->needs.paths, path);
 }
 
@@ -92,10 +95,10 @@ static void add_storage(struct collector *collector, const char *path)
 	struct vm_needs *needs = &collector->needs;
 	struct volume_id volume;
 
-	if (strncmp(path, "/dev/", 5) != 0) {
-		add_once(&needs->files, path);
-	} else if (strncmp(path, "/dev/drbd", 9) == 0) {
+	if (guest_place_of_path(path) == GUEST_ON_MIRROR) {
 		needs->has_host_device = true;
+	} else if (guest_place_of_path(path) != GUEST_ON_VOLUME) {
+		add_once(&needs->files, path);
 	} else if (volume_parse(path, &volume)) {
 		add_once(&needs->groups, volume.group);
 		require_medium(collector, path);
@@ -241,6 +244,183 @@ static void add_firmware(struct collector *collector)
 		require(collector, NEED_FIRMWARE, "uefi", collector->uri, "-");
 }
 
+bool vm_needs_is_generated(const char *path)
+{
+	const char *own = strstr(path, "/libvirt/qemu/");
+
+	return own && (strstr(own, "/domain-") || strncmp(own, "/libvirt/qemu/channel/", 22) == 0);
+}
+
+long vm_needs_find_highest(const char *set)
+{
+	long highest = -1;
+
+	for (const char *at = set; *at;) {
+		char *end;
+		long number = isdigit((unsigned char)*at) ? strtol(at, &end, 10) : -1;
+
+		if (number > highest && (at == set || at[-1] != '^'))
+			highest = number;
+		at = number < 0 ? at + 1 : end;
+	}
+	return highest;
+}
+
+static void require_device(struct collector *collector, const xmlNode *element, const char *path)
+{
+	if (*path == '/')
+		require(collector, NEED_DEVICE, "device", (const char *)element->name, path);
+}
+
+/* libvirt creates a file or a socket, but not its directory. */
+static void require_directory(struct collector *collector, const xmlNode *element, const char *path)
+{
+	const char *slash = strrchr(path, '/');
+
+	if (slash && slash > path && !vm_needs_is_generated(path))
+		require_device(collector, element, arena_printf("%.*s", (int)(slash - path), path));
+}
+
+/* A serial port, a console or a channel. */
+static void add_character_device(struct collector *collector, const xmlNode *device)
+{
+	for (const xmlNode *source = vm_reference_of(device).source; source;
+		source = vm_next_source(source))
+		if (xml_is(source, "mode", "bind") || xml_is(device, "type", "file") ||
+			xml_is(device, "type", "pipe"))
+			require_directory(collector, device, xml_get(source, "path"));
+		else if (!xml_is(device, "type", "pty") && !xml_child(source, "reconnect"))
+			require_device(collector, device, xml_get(source, "path"));
+	require_directory(collector, device, xml_get(xml_child(device, "log"), "file"));
+}
+
+static void add_kvm_interface(struct collector *collector, const xmlNode *nic)
+{
+	const char *bridge = xml_is(nic, "type", "bridge") ? vm_reference_of(nic).bridge : "";
+
+	require_device(collector, nic, xml_get(xml_child(nic, "script"), "path"));
+	if (xml_is(xml_child(nic, "virtualport"), "type", "openvswitch"))
+		require(collector, NEED_DEVICE, "switch", "-", bridge);
+	else if (xml_child(nic, "vlan"))
+		require(collector, NEED_DEVICE, "vlan", collector->uri, bridge);
+}
+
+static void add_device(struct collector *collector, const xmlNode *device)
+{
+	const xmlNode *source = vm_reference_of(device).source;
+
+	if (vm_is_character_device(device))
+		add_character_device(collector, device);
+	else if (xml_named(device, "interface") && !collector->is_xen)
+		add_kvm_interface(collector, device);
+	else if (xml_named(device, "vsock"))
+		require_device(collector, device, "/dev/vhost-vsock");
+	else if (xml_named(device, "rng"))
+		require_device(collector, device, xml_text(xml_child(device, "backend")));
+	else if (xml_named(device, "input"))
+		require_device(collector, device,
+			xml_get(source, *xml_get(source, "evdev") ? "evdev" : "dev"));
+	else if (xml_named(device, "memory"))
+		require_directory(collector, device, xml_text(xml_child(source, "path")));
+	xml_each (listen, device, "listen")
+		require_directory(collector, device, xml_get(listen, "socket"));
+	require_device(collector, device, xml_get(xml_child(device, "gl"), "rendernode"));
+}
+
+/* libvirt makes a dynamic label with whichever security drivers the host has. */
+static void add_labels(struct collector *collector, const xmlNode *parent)
+{
+	xml_each (label, parent, NULL)
+		if (!xml_named(label, "seclabel"))
+			add_labels(collector, label);
+		else if (!xml_is(label, "model", "none") &&
+			 (!xml_is(label, "type", "dynamic") || xml_child(label, "baselabel")))
+			require(collector, NEED_DEVICE, "label", collector->uri,
+				xml_get(label, "model"));
+}
+
+static void add_pins(struct collector *collector, const xmlNode *setting)
+{
+	long cpu = vm_needs_find_highest(xml_get(setting, "cpuset"));
+	long node = vm_needs_find_highest(xml_get(setting, "nodeset"));
+
+	if (cpu > 0)
+		require(collector, NEED_DEVICE, "cpu", (const char *)setting->name,
+			arena_printf("%ld", cpu));
+	if (node > 0)
+		require_device(collector, xml_named(setting, "memory") ? setting->parent : setting,
+			arena_printf("/sys/devices/system/node/node%ld", node));
+	xml_each (part, setting, NULL)
+		add_pins(collector, part);
+}
+
+static void add_host_settings(struct collector *collector)
+{
+	const xmlNode *domain = collector->domain;
+
+	vm_each_device (device, domain, NULL)
+		add_device(collector, device.element);
+	add_labels(collector, domain);
+	xml_each (setting, domain, NULL)
+		if (!collector->is_xen &&
+			(xml_named(setting, "vcpu") || xml_named(setting, "cputune") ||
+				xml_named(setting, "numatune")))
+			add_pins(collector, setting);
+	xml_each (device, xml_child(domain, "blkiotune"), "device")
+		require_device(collector, device->parent, xml_text(xml_child(device, "path")));
+	if (xml_child(xml_child(domain, "memoryBacking"), "hugepages"))
+		require(collector, NEED_PAGES, "pages", "-", "-");
+}
+
+static void add_xen_programs(struct collector *collector)
+{
+	const xmlNode *domain = collector->domain;
+	const char *loader = xml_text(xml_child(domain, "bootloader"));
+	bool needs_qemu = xml_has_text(xml_child(xml_child(domain, "os"), "type"), "hvm") ||
+			  vm_first_device(domain, "graphics");
+
+	if (*loader == '/' || strcmp(loader, "pygrub") == 0)
+		require(collector, NEED_XEN, *loader == '/' ? "path" : "pygrub", "-", loader);
+	vm_each_disk (disk, domain)
+		needs_qemu |= xml_is(xml_child(disk.element, "driver"), "name", "qemu");
+	if (needs_qemu)
+		require(collector, NEED_XEN, "qemu", "-", "-");
+}
+
+static void require_unmanaged(struct collector *collector, const char *what, const char *path)
+{
+	if (*path == '/')
+		require(collector, NEED_UNMANAGED, "path", what, path);
+}
+
+static void add_unmanaged(struct collector *collector)
+{
+	static const char *const files[] = { "kernel", "initrd", "dtb", "shim" };
+	const xmlNode *domain = collector->domain, *os = xml_child(domain, "os");
+
+	require_unmanaged(collector, "firmware", xml_text(xml_child(os, "loader")));
+	for (size_t i = 0; i < ARRAY_SIZE(files); i++)
+		require_unmanaged(collector, files[i], xml_text(xml_child(os, files[i])));
+	require_unmanaged(
+		collector, "ACPI table", xml_text(xml_child(xml_child(os, "acpi"), "table")));
+	require_unmanaged(collector, "UEFI variables",
+		xml_get(vm_reference_of(xml_child(os, "nvram")).source, "dev"));
+	vm_each_disk (disk, domain) {
+		const char *drive = xml_is(disk.element, "device", "cdrom") ? "CD" : "floppy";
+
+		if (disk.is_read_only && !disk.is_optional && (disk.is_file || disk.is_block))
+			require_unmanaged(collector,
+				arena_printf("%s %s", disk.is_removable ? drive : "read-only disk",
+					disk.target),
+				disk.path);
+	}
+	vm_each_device (tpm, domain, "tpm")
+		require_unmanaged(collector, "TPM of the host",
+			xml_get(xml_child(xml_child(tpm.element, "backend"), "device"), "path"));
+	vm_each_device (directory, domain, "filesystem")
+		require_unmanaged(collector, "shared directory", xml_get(directory.source, "dir"));
+}
+
 static struct vm_needs collect(struct collector *collector, bool has_store)
 {
 	const xmlNode *domain = collector->domain;
@@ -266,6 +446,10 @@ static struct vm_needs collect(struct collector *collector, bool has_store)
 		require(collector, NEED_FIRMWARE | NEED_STRICT, "program", FIRMWARE_HELPER,
 			"upgrade relevo there");
 	add_firmware(collector);
+	add_host_settings(collector);
+	if (collector->is_xen)
+		add_xen_programs(collector);
+	add_unmanaged(collector);
 	needs->is_bound |= needs->has_host_device;
 	return *needs;
 }
@@ -273,7 +457,7 @@ static struct vm_needs collect(struct collector *collector, bool has_store)
 struct vm_needs vm_needs_of(const xmlNode *vm, const struct vm_definition *definition)
 {
 	struct collector collector = { .uri = hypervisor_resource_uri(vm),
-		.group = cib_parameter(vm, "volume_group"),
+		.group = guest_resource_group(vm),
 		.store = cib_parameter(vm, "firmware_store") };
 
 	if (!definition || definition->is_guessed)
@@ -331,7 +515,7 @@ const char *vm_needs_trial(const char *definition, bool is_printed)
 
 struct words vm_needs_mirrors(const xmlNode *vm)
 {
-	struct words names = *words_split_list(cib_parameter(vm, "mirrors"));
+	struct words names = guest_resource_mirrors(vm);
 
 	cib_each_of_agent (mirror, xmlDocGetRootElement(vm->doc), mirror_agents)
 		if (constraints_join(vm, mirror))

@@ -24,7 +24,13 @@ enum need_class {
 	 * VM. It is made only when a host gets the VM or a new definition.
 	 */
 	NEED_STRICT = 1 << 4,
-	NEED_ALL = (1 << 5) - 1,
+	NEED_DEVICE = 1 << 5, /* what other devices, security labels and pins need of the host */
+	NEED_PAGES = 1 << 6,  /* huge pages */
+	NEED_XEN = 1 << 7,    /* the programs that boot a Xen VM and emulate its devices */
+	NEED_ALL = (1 << 8) - 1,
+	/* A path that must exist if no cluster provides anything. `detail` describes it for the
+	   user. */
+	NEED_UNMANAGED = 1 << 8,
 };
 
 /* The arguments of relevo_check_need. Only `name` may have spaces, and none has a newline. */
@@ -58,6 +64,12 @@ struct vm_needs vm_needs_read(const xmlNode *vm, const char *definition);
 
 /* The same for a <domain> that has no resource yet. */
 struct vm_needs vm_needs_of_domain(const xmlNode *domain, const char *uri);
+
+/* True for a socket in the directory that libvirt makes for each run of a VM. */
+bool vm_needs_is_generated(const char *path);
+
+/* The highest number in a set such as "1-4,^3,6", or -1. An excluded number does not count. */
+long vm_needs_find_highest(const char *set);
 
 /* The input lines of relevo_check_needs for the needs that have no other classes than these. */
 struct words vm_needs_select(const struct vm_needs *needs, unsigned classes);

@@ -23,7 +23,6 @@
 #include "cli/message.h"
 #include "cli/words.h"
 #include "cluster/constraints.h"
-#include "drbd/drbd.h"
 #include "guest/cib_entries.h"
 #include "guest/drbd/drbd_create.h"
 #include "guest/drbd/drbd_edit.h"
@@ -38,6 +37,7 @@
 #include "remote/plan.h"
 #include "remote/shell.h"
 #include "remote/volume.h"
+#include "storage/drbd_new.h"
 #include "storage/guest_reload.h"
 #include "storage/storage_kind.h"
 #include "storage/storage_proof.h"
@@ -45,19 +45,17 @@
 #define SET_MIRRORS                                                                                \
 	"crm_resource --quiet --resource %s --set-parameter mirrors --parameter-value %s"
 
-/* Removes a name from a list of words, and appends it again if `include` is set. */
-static const char *edit_list(const char *list, const char *name, bool include)
+/* Removes a name from the parameter `mirrors`, and appends it again if `include` is set. */
+static const char *edit_list(const struct guest *guest, const char *name, bool include)
 {
-	const char *ret = "";
-	char word[DRBD_NAME_MAX];
-	int length;
+	struct words present = guest_resource_mirrors(guest->primitive), list = { 0 };
 
-	for (; sscanf(list, " %127s%n", word, &length) == 1; list += length)
-		if (strcmp(word, name) != 0)
-			ret = arena_printf("%s%s%s", ret, *ret ? " " : "", word);
+	for (int i = 0; i < present.count; i++)
+		if (strcmp(present.word[i], name) != 0)
+			words_add(&list, present.word[i]);
 	if (include)
-		ret = arena_printf("%s%s%s", ret, *ret ? " " : "", name);
-	return ret;
+		words_add(&list, name);
+	return words_join(&list, " ");
 }
 
 /*
@@ -85,7 +83,7 @@ static void plan_mirrors_parameter(
 	struct plan *plan, const struct guest *guest, const char *name, bool include)
 {
 	const char *current = cib_parameter(guest->primitive, "mirrors");
-	const char *list = edit_list(current, name, include);
+	const char *list = edit_list(guest, name, include);
 	struct plan_step *step;
 
 	if (*list)
@@ -95,7 +93,7 @@ static void plan_mirrors_parameter(
 			"relevo_if_present crm_resource --quiet --resource %s --delete-parameter mirrors",
 			guest->id);
 	shell_add(&step->run, WAIT_FOR_CLUSTER);
-	step->undo = shell_command(SET_MIRRORS, guest->id, edit_list(current, name, !include));
+	step->undo = shell_command(SET_MIRRORS, guest->id, edit_list(guest, name, !include));
 	shell_add(&step->undo, WAIT_FOR_CLUSTER);
 	step->undo_required = true;
 	/* If an interrupted run has got this far, the VM may already use the disk. */
@@ -153,9 +151,7 @@ static enum exit_code find_hosts(const struct guest *guest, int ret[2])
 	const struct guest_disk *first = guest->disk;
 	int count = 0;
 
-	for (int i = 0; i < guest->replicas; i++) {
-		const struct drbd_replica *replica = &guest->replica[i];
-
+	guest_each_replica (replica, guest) {
 		if (strcmp(replica->mirror, first->mirror) != 0 ||
 			replica->number != first->number || !*replica->backing)
 			continue;
@@ -179,20 +175,18 @@ static enum exit_code find_hosts(const struct guest *guest, int ret[2])
  */
 static enum exit_code check_resumed(const struct guest *guest, const struct new_drbd *mirror)
 {
-	for (int i = 0; i < guest->replicas; i++) {
-		const struct drbd_replica *replica = &guest->replica[i];
+	guest_each_replica (replica, guest) {
 		const struct host_volume *volume =
 			host_find_volume(replica->host, replica->backing);
 		const struct host_group *group =
 			volume ? host_find_group(replica->host, volume->group) : NULL;
-		char size[24];
 
 		if (group && strcmp(replica->mirror, mirror->name) == 0 &&
 			(volume->size < mirror->size ||
 				volume->size - mirror->size >= group->extent))
 			return cli_error(0, NULL,
 				"an earlier run that adds a disk of %s was interrupted: relevo change %s disk=+%lldM completes it",
-				format_bytes(size, volume->size), guest->name, volume->size >> 20);
+				format_size(volume->size), guest->name, volume->size >> 20);
 	}
 	return EXIT_OK;
 }
@@ -207,9 +201,9 @@ static enum exit_code plan_new_mirror(
 	struct plan *plan = change->early;
 	enum exit_code code;
 
-	for (int i = 0; i < guest->replicas; i++)
-		if (strcmp(guest->replica[i].mirror, mirror->name) == 0)
-			mirror->minor = guest->replica[i].minor;
+	guest_each_replica (replica, guest)
+		if (strcmp(replica->mirror, mirror->name) == 0)
+			mirror->minor = replica->minor;
 	if (!existing) {
 		code = drbd_allocate(mirror, guest);
 		if (code != EXIT_OK)
@@ -234,7 +228,7 @@ enum exit_code drbd_disks_add(struct disk_change *change, struct added_disk *add
 {
 	const struct guest *guest = change->guest;
 	const xmlNode *primitive = guest_mirror_primitive(guest, guest->disk->mirror);
-	auto_free char *pending = guest_find_pending_disk(guest, GUEST_TAG_ADDING_DISK);
+	const char *pending = guest_find_pending_disk(guest, GUEST_TAG_ADDING_DISK);
 	struct new_drbd mirror = {
 		.has_leftovers = pending, .size = added->size, .like = guest->disk->mirror
 	};
@@ -275,36 +269,29 @@ static struct words list_volumes(
 	const struct host_facts *facts = &guest->facts[host];
 	struct words list = { 0 };
 
-	for (int i = 0; i < facts->volumes; i++) {
-		const struct host_volume *volume = &facts->volume[i];
-		auto_free char *tagged_disk =
+	guest_each_volume (volume, facts) {
+		const char *tagged_disk =
 			guest_pending_disk(guest, volume, GUEST_TAG_REMOVING_DISK);
 		bool own = tagged_disk && strcmp(tagged_disk, disk) == 0;
 
-		for (int j = 0; j < guest->replicas; j++)
+		guest_each_replica (replica, guest)
 			own = own ||
-			      (guest->replica[j].host == facts &&
-				      strcmp(guest->replica[j].mirror, mirror) == 0 &&
-				      (volume_same(guest->replica[j].backing, volume->path) ||
-					      volume_same(guest->replica[j].meta, volume->path)));
+			      (replica->host == facts && strcmp(replica->mirror, mirror) == 0 &&
+				      (volume_same(replica->backing, volume->path) ||
+					      volume_same(replica->meta, volume->path)));
 		if (own && guest_has_volume(guest, host, volume))
 			words_add(&list, volume->path);
 	}
 	return list;
 }
 
-/*
- * LVM removes snapshots with their origin, and a DRBD resource is removed with all of its volumes.
- */
 /* The resource is removed as a whole, and another volume may be the firmware store, for example. */
 static enum exit_code check_single_volume(
 	const struct guest *guest, const char *mirror, const char *disk)
 {
 	const struct drbd_replica *first = NULL;
 
-	for (int i = 0; i < guest->replicas; i++) {
-		const struct drbd_replica *replica = &guest->replica[i];
-
+	guest_each_replica (replica, guest) {
 		if (strcmp(replica->mirror, mirror) != 0)
 			continue;
 		if (!first)
@@ -324,19 +311,11 @@ static enum exit_code check_removal(const struct guest *guest, const char *mirro
 			strcmp(guest->disk[i].name, disk) != 0)
 			return cli_error(0, NULL, "the DRBD resource '%s' of '%s' has '%s', too",
 				mirror, disk, guest->disk[i].name);
-	for (int i = 0; i < guest->replicas; i++) {
-		const struct drbd_replica *replica = &guest->replica[i];
-		const struct host_volume *volume =
-			host_find_volume(replica->host, replica->backing);
-
-		if (strcmp(replica->mirror, mirror) == 0 && volume &&
-			host_find_snapshot(replica->host, volume))
-			return cli_error(0,
-				host_snapshot_hint(host_find_snapshot(replica->host, volume)),
-				"'%s' on '%s' would be lost, because it is a snapshot of '%s'",
-				host_find_snapshot(replica->host, volume)->path,
-				replica->host->host, disk);
-	}
+	guest_each_replica (replica, guest)
+		if (strcmp(replica->mirror, mirror) == 0 &&
+			proof_check_no_snapshot(replica->host,
+				host_find_volume(replica->host, replica->backing), disk) != EXIT_OK)
+			return EXIT_REFUSED;
 	for (int i = 0; i < guest->count; i++) {
 		struct words volumes = list_volumes(guest, i, mirror, disk);
 
@@ -402,7 +381,7 @@ static void plan_storage_removal(struct disk_change *change, const char *mirror,
 static void plan_tags(struct disk_change *change, const char *mirror, const char *disk)
 {
 	const struct guest *guest = change->guest;
-	auto_free char *tag = guest_tag(guest->name);
+	const char *tag = guest_tag(guest, arena_printf(".%s" GUEST_TAG_REMOVING_DISK, disk));
 	struct guest_steps steps = { 0 };
 
 	for (int i = 0; i < guest->count; i++) {
@@ -410,12 +389,8 @@ static void plan_tags(struct disk_change *change, const char *mirror, const char
 
 		if (!volumes.count)
 			continue;
-		steps.run[i] = shell_command(
-			"lvchange --quiet --addtag %s.%s" GUEST_TAG_REMOVING_DISK " %p", tag, disk,
-			&volumes);
-		steps.undo[i] = shell_command(
-			"lvchange --quiet --deltag %s.%s" GUEST_TAG_REMOVING_DISK " %p", tag, disk,
-			&volumes);
+		steps.run[i] = shell_command("lvchange --quiet --addtag %s %p", tag, &volumes);
+		steps.undo[i] = shell_command("lvchange --quiet --deltag %s %p", tag, &volumes);
 	}
 	/* Once an interrupted run has taken the disk out of the definition, only its tags lead to
 	 * it. */
@@ -424,18 +399,17 @@ static void plan_tags(struct disk_change *change, const char *mirror, const char
 
 const char *drbd_disks_find_pending_removal(const struct guest *guest, const char *disk)
 {
-	for (int i = 0; i < guest->replicas; i++) {
-		const struct drbd_replica *replica = &guest->replica[i];
-		auto_free char *tagged_disk = guest_pending_disk(guest,
+	guest_each_replica (replica, guest) {
+		const char *tagged_disk = guest_pending_disk(guest,
 			host_find_volume(replica->host, replica->backing), GUEST_TAG_REMOVING_DISK);
 
 		if (tagged_disk && strcmp(tagged_disk, disk) == 0)
 			return replica->mirror;
 	}
 	for (int i = 0; i < guest->count; i++)
-		for (int j = 0; j < guest->facts[i].volumes; j++) {
-			auto_free char *tagged_disk = guest_pending_disk(
-				guest, &guest->facts[i].volume[j], GUEST_TAG_REMOVING_DISK);
+		guest_each_volume (volume, &guest->facts[i]) {
+			const char *tagged_disk =
+				guest_pending_disk(guest, volume, GUEST_TAG_REMOVING_DISK);
 
 			if (tagged_disk && strcmp(tagged_disk, disk) == 0)
 				return ""; /* the DRBD resource is already removed */

@@ -11,6 +11,7 @@
 #include "cli/format.h"
 #include "cli/message.h"
 #include "guest/drbd/drbd_config.h"
+#include "guest/guest.h"
 #include "guest/guest_groups.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_steps.h"
@@ -43,23 +44,16 @@ static enum exit_code check_free_space(
 	const struct guest *guest, struct growth *growth, long long size)
 {
 	const struct host_facts *facts = &guest->facts[growth->host];
-	const struct host_group *group = host_find_group(facts, growth->volume->group);
-	long long extent = group && group->extent ? group->extent : 4 << 20;
-	long long missing;
-	char text[24];
 
-	growth->size = (size + extent - 1) / extent * extent;
+	growth->size = guest_round_to_extents(host_find_group(facts, growth->volume->group), size);
 	if (growth->size > growth->volume->size &&
 		guest_check_group_local(guest, facts, growth->volume->group,
 			arena_printf("grow '%s'", growth->volume->path),
 			"lvextend it on one host and lvchange --refresh it on all others; then give relevo change the new size") !=
 			EXIT_OK)
 		return EXIT_REFUSED;
-	missing = growth->size - growth->volume->size - (group ? group->free_bytes : 0);
-	if (missing <= 0)
-		return EXIT_OK;
-	return cli_error(0, "vgextend gives it another disk", "volume group '%s' on '%s' lacks %s",
-		growth->volume->group, facts->host, format_bytes(text, missing));
+	return guest_check_space(facts, growth->volume->group, growth->size - growth->volume->size,
+		"vgextend gives it another disk");
 }
 
 /* An external metadata volume must be large enough for the grown disk. */
@@ -67,13 +61,12 @@ static enum exit_code check_metadata_space(const struct drbd_replica *replica, l
 {
 	const struct host_volume *meta = host_find_volume(replica->host, replica->meta);
 	long long needed = add_metadata_size(target) - target;
-	char text[24];
 
 	if (!meta || meta->size >= needed)
 		return EXIT_OK;
 	return cli_error(0, "lvextend it on both hosts first",
 		"'%s' on '%s' has no room for the DRBD metadata of such a disk: it needs %s",
-		replica->meta, replica->host->host, format_bytes(text, needed));
+		replica->meta, replica->host->host, format_size(needed));
 }
 
 /* Finds the disk's backing volumes on all hosts. Refuses a backing disk that is no LVM volume. */
@@ -229,15 +222,12 @@ static bool has_resize_bug(const char *module)
 /* Refuses to resize internal metadata with one of these versions. */
 static enum exit_code check_drbd_version(const struct guest *guest, const struct guest_disk *disk)
 {
-	for (int i = 0; i < guest->replicas; i++) {
-		const struct drbd_replica *replica = &guest->replica[i];
-
+	guest_each_replica (replica, guest)
 		if (strcmp(replica->mirror, disk->mirror) == 0 && !*replica->meta &&
 			has_resize_bug(replica->host->module))
 			return cli_error(0, "update it to 9.2.15 or newer",
 				"DRBD %s on '%s' loses a grown disk at the next power cut",
 				replica->host->module, replica->host->host);
-	}
 	return EXIT_OK;
 }
 

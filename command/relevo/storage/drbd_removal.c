@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* drbd_removal: removes the DRBD resources of a VM, and all of its volumes in groups that only one
- * host has. */
+/* drbd_removal: removes the DRBD resources of a VM. storage_lvm.c then removes their volumes. */
 #include "storage/drbd_removal.h"
 
 #include <limits.h>
 #include <stdbool.h>
 #include <string.h>
 
-#include "base/cleanup.h"
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
@@ -20,70 +18,23 @@
 #include "guest/guest_steps.h"
 #include "remote/host_facts.h"
 #include "remote/shell.h"
-#include "remote/volume.h"
 #include "storage/replica_proof.h"
-#include "storage/storage_proof.h"
-
-static bool is_shared(const struct guest *guest, int host, const struct host_volume *volume)
-{
-	return guest_find_group_sharer(guest, &guest->facts[host], volume->group);
-}
-
-/* The VM's local volumes on a host that are kept, or those that are removed. */
-static struct words list_volumes(const struct guest *guest, bool keep, int host, bool kept)
-{
-	const struct host_facts *facts = &guest->facts[host];
-	struct words list = { 0 };
-
-	for (int i = 0; i < facts->volumes; i++) {
-		const struct host_volume *volume = &facts->volume[i];
-
-		if (guest_has_volume(guest, host, volume) &&
-			guest_keeps_volume(guest, keep, host, volume) == kept &&
-			!is_shared(guest, host, volume))
-			words_add(&list, volume->path);
-	}
-	return list;
-}
-
-static void add_tag(struct guest_steps *steps, int host, const char *tag, struct words volumes)
-{
-	if (!volumes.count)
-		return;
-	shell_add(&steps->run[host], "lvchange --quiet --addtag %s %p", tag, &volumes);
-	shell_add(&steps->undo[host], "lvchange --quiet --deltag %s %p", tag, &volumes);
-}
-
-/* Tags the volumes, so that they are found after the files that name them are gone. */
-static void plan_tags(struct plan *plan, const struct guest *guest, bool keep)
-{
-	struct guest_steps steps = { 0 };
-	auto_free char *tag = guest_tag(guest->name);
-
-	for (int i = 0; i < guest->count; i++) {
-		add_tag(&steps, i, arena_printf("%s" GUEST_TAG_REMOVING, tag),
-			list_volumes(guest, keep, i, false));
-		add_tag(&steps, i, arena_printf("%s" GUEST_TAG_KEPT, tag),
-			list_volumes(guest, keep, i, true));
-	}
-	guest_plan_steps(plan, guest, &steps, NULL, false);
-}
 
 /* The line at which a DRBD resource begins in its file on this host, or 0. */
 static int find_resource_line(const struct guest *guest, int host, const char *mirror)
 {
-	for (int i = 0; i < guest->replicas; i++)
-		if (guest->replica[i].host == &guest->facts[host] &&
-			strcmp(guest->replica[i].mirror, mirror) == 0)
-			return guest->replica[i].line;
+	guest_each_replica (replica, guest)
+		if (replica->host == &guest->facts[host] && strcmp(replica->mirror, mirror) == 0)
+			return replica->line;
 	return 0;
 }
 
 /* Removes the last resource of a file first, so that the line numbers of the others stay valid. */
-static void plan_mirrors(struct plan *plan, const struct guest *guest)
+void drbd_removal_plan(struct plan *plan, const struct guest *guest, bool keep)
 {
 	struct guest_steps steps = { 0 };
 
+	(void)keep;
 	for (int i = 0; i < guest->mirrors; i++)
 		drbd_plan_tiebreaker_removal(plan, guest, guest->mirror[i]);
 	for (int i = 0; i < guest->count; i++) {
@@ -103,50 +54,13 @@ static void plan_mirrors(struct plan *plan, const struct guest *guest)
 	guest_plan_steps(plan, guest, &steps, "removing its disks", true);
 }
 
-/* The kept volumes lose their tags last, because those show a repeated command what to remove. */
-static void plan_volumes(struct plan *plan, const struct guest *guest, bool keep)
-{
-	struct guest_steps remove = { 0 }, untag = { 0 };
-	auto_free char *tag = guest_tag(guest->name);
-
-	for (int i = 0; i < guest->count; i++) {
-		struct words removed = list_volumes(guest, keep, i, false),
-			     kept = list_volumes(guest, keep, i, true);
-
-		if (removed.count) {
-			remove.run[i] = proof_remove_volumes(&guest->facts[i], &removed);
-			shell_add(&remove.run[i], "relevo_flush_lvm");
-		}
-		if (kept.count) {
-			shell_add(&untag.run[i],
-				"lvchange --quiet --deltag %s --deltag %s" GUEST_TAG_KEPT
-				" --deltag %s" GUEST_TAG_ADOPTED " --deltag %s" GUEST_TAG_REMOVING
-				" %p",
-				tag, tag, tag, tag, &kept);
-			shell_add(&untag.run[i], "relevo_flush_lvm");
-		}
-	}
-	guest_plan_steps(plan, guest, &remove, NULL, true);
-	guest_plan_steps(plan, guest, &untag, NULL, true);
-}
-
-static bool is_resumed_keep(const struct guest *guest)
-{
-	for (int i = 0; i < guest->count; i++)
-		for (int j = 0; j < guest->facts[i].volumes; j++)
-			if (guest_has_tag(guest, &guest->facts[i].volume[j], GUEST_TAG_KEPT))
-				return true;
-	return false;
-}
-
 /* True if a replica is still to be deleted, and either that one is up or the kept one is not good.
  */
 static bool risks_good_replica(const struct guest *guest, bool keep, const char *mirror)
 {
 	bool deletes = false, is_doubtful = false;
 
-	for (int i = 0; i < guest->replicas; i++) {
-		const struct drbd_replica *replica = &guest->replica[i];
+	guest_each_replica (replica, guest) {
 		const struct host_volume *volume =
 			host_find_volume(replica->host, replica->backing);
 		const struct drbd *state;
@@ -170,7 +84,8 @@ static bool risks_good_replica(const struct guest *guest, bool keep, const char 
  */
 static bool needs_sync(const struct guest *guest, bool keep, const char *mirror)
 {
-	return keep && (!is_resumed_keep(guest) || risks_good_replica(guest, keep, mirror));
+	return keep && (!guest_find_tagged(guest, -1, GUEST_TAG_KEPT) ||
+			       risks_good_replica(guest, keep, mirror));
 }
 
 /* The hosts whose replica of a resource stays with --keep-disk, "a" or "a b". */
@@ -178,8 +93,7 @@ static const char *list_keeping_hosts(const struct guest *guest, const char *mir
 {
 	struct words hosts = { 0 };
 
-	for (int i = 0; i < guest->replicas; i++) {
-		const struct drbd_replica *replica = &guest->replica[i];
+	guest_each_replica (replica, guest) {
 		const struct host_volume *volume =
 			host_find_volume(replica->host, replica->backing);
 
@@ -196,26 +110,12 @@ static void plan_sync_check(struct plan *plan, const struct guest *guest, bool k
 {
 	struct guest_steps steps = { 0 };
 
-	for (int i = 0; i < guest->replicas; i++) {
-		const struct drbd_replica *replica = &guest->replica[i];
-
+	guest_each_replica (replica, guest)
 		if (*replica->backing && needs_sync(guest, keep, replica->mirror))
 			shell_add(&steps.run[replica->host - guest->facts],
 				"relevo_drbd_check_still_in_sync %s/%d", replica->mirror,
 				replica->number);
-	}
 	guest_plan_steps(plan, guest, &steps, NULL, false);
-}
-
-static bool backs_replica(
-	const struct guest *guest, const struct host_facts *facts, const struct host_volume *volume)
-{
-	for (int i = 0; i < guest->replicas; i++)
-		if (guest->replica[i].host == facts &&
-			(volume_same(guest->replica[i].backing, volume->path) ||
-				volume_same(guest->replica[i].meta, volume->path)))
-			return true;
-	return false;
 }
 
 /* Other hosts would keep a device that leads into the extents of the next new volume. */
@@ -227,7 +127,8 @@ static enum exit_code check_groups(const struct guest *guest, bool keep, int hos
 	for (int i = 0; i < facts->volumes && code == EXIT_OK; i++) {
 		const struct host_volume *volume = &facts->volume[i];
 
-		if (backs_replica(guest, facts, volume) && guest_has_volume(guest, host, volume) &&
+		if (guest_replica_on(guest, facts, volume->path) &&
+			guest_has_volume(guest, host, volume) &&
 			!guest_keeps_volume(guest, keep, host, volume))
 			code = guest_check_group_local(guest, facts, volume->group,
 				arena_printf("remove '%s'", volume->path),
@@ -258,11 +159,4 @@ enum exit_code drbd_removal_check(struct plan *plan, const struct guest *guest, 
 	}
 	plan_sync_check(plan, guest, keep);
 	return EXIT_OK;
-}
-
-void drbd_removal_plan(struct plan *plan, const struct guest *guest, bool keep)
-{
-	plan_tags(plan, guest, keep);
-	plan_mirrors(plan, guest);
-	plan_volumes(plan, guest, keep);
 }

@@ -85,16 +85,13 @@ static void add_host_paths(struct disk_paths *paths, const struct guest *guest, 
 {
 	const struct host_facts *facts = &guest->facts[host];
 
-	for (int i = 0; i < guest->replicas; i++) {
-		const struct drbd_replica *replica = &guest->replica[i];
-
+	guest_each_replica (replica, guest) {
 		if (replica->host != facts || !is_mirror_in_scope(only, replica->mirror))
 			continue;
 		add_path(paths, arena_printf("/dev/drbd%d", replica->minor), true);
 		add_path(paths, replica->backing, fate == DISKS_OVERWRITTEN);
 	}
-	for (int i = 0; i < facts->volumes; i++) {
-		const struct host_volume *volume = &facts->volume[i];
+	guest_each_volume (volume, facts) {
 		bool is_in_scope = !only;
 
 		for (int j = 0; j < paths->all.count; j++)
@@ -110,7 +107,7 @@ static struct disk_paths list_paths(
 {
 	struct disk_paths paths = { 0 };
 
-	for (const struct guest_disk *disk = guest->disk; disk < guest->disk + guest->disks; disk++)
+	guest_each_disk (disk, guest)
 		if ((!only || disk == only) && (!disk->read_only || disk->own))
 			add_path(&paths, disk->path,
 				fate == DISKS_OVERWRITTEN ||

@@ -11,13 +11,14 @@
 #include <string.h>
 #include <strings.h>
 
-#include "base/cleanup.h"
 #include "base/xml.h"
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "guest/guest.h"
 #include "guest/guest_parts.h"
 #include "guest/hypervisor.h"
+#include "guest/vm_definition.h"
 #include "remote/shell.h"
 #include "storage/guest_users.h"
 #include "storage/storage_proof.h"
@@ -42,8 +43,7 @@ static void read_tags(struct extension *extension)
 	const char *prefix = arena_printf("%s" OLD_SIZE, extension->grown->tag);
 	long long from = 0;
 
-	for (const struct host_volume *volume = facts->volume;
-		volume < facts->volume + facts->volumes; volume++) {
+	guest_each_volume (volume, facts) {
 		const struct words *tags = words_split_list(volume->tags);
 
 		for (int i = 0; i < tags->count; i++) {
@@ -62,28 +62,23 @@ static void read_tags(struct extension *extension)
 /* With any other format, QEMU uses parts of the volume beyond the capacity that the VM sees. */
 static bool is_plain_raw(const xmlNode *disk)
 {
-	const xmlNode *source = xml_child(disk, "source");
+	struct vm_reference reference = vm_reference_of(disk);
 
-	return xml_is(xml_child(disk, "driver"), "type", "raw") && !xml_child(disk, "encryption") &&
-	       !xml_child(source, "encryption") && !xml_child(source, "slices");
+	return strcmp(reference.format, "raw") == 0 && !reference.is_encrypted &&
+	       !xml_child(reference.source, "slices");
 }
 
 /* Why the capacity that the running VM sees does not show which part is in use, or NULL. */
 static const char *doubt_capacity(const struct guest *guest, const struct guest_disk *disk)
 {
-	auto_free char *text = guest_running_xml(guest);
-	xmlDoc *running = text ? xml_read(text, strlen(text)) : NULL;
-	const xmlNode *element = running ? guest_disk_element(running, disk->name, NULL) : NULL;
-	const char *why = NULL;
+	const xmlDoc *running = guest_running(guest);
+	const xmlNode *element = guest_disk_element(running, disk->name, NULL);
 
 	if (!element || element != guest_disk_element(running, NULL, disk->path))
-		why = "the VM runs with another source than its definition names";
-	else if (xml_child(element, "shareable"))
-		why = "the disk is shareable";
-	else if (!is_plain_raw(element))
-		why = "the disk is not raw, or is encrypted or a slice";
-	xmlFreeDoc(running);
-	return why;
+		return "the VM runs with another source than its definition names";
+	if (xml_child(element, "shareable"))
+		return "the disk is shareable";
+	return is_plain_raw(element) ? NULL : "the disk is not raw, or is encrypted or a slice";
 }
 
 /*
@@ -154,13 +149,9 @@ static void plan_zeroes(struct plan *plan, const struct extension *extension)
 /* QEMU gives a plain raw disk the whole device, even if it is asked for less. */
 static long long find_capacity(const struct extension *extension)
 {
-	const struct guest_disk *disk = extension->grown->disk;
-	auto_free char *text = guest_running_xml(extension->group->guest);
-	xmlDoc *running = text ? xml_read(text, strlen(text)) : NULL;
-	const xmlNode *element = running ? guest_disk_element(running, NULL, disk->path) : NULL;
-	bool is_whole = element && is_plain_raw(element);
+	bool is_whole = is_plain_raw(guest_disk_element(
+		guest_running(extension->group->guest), NULL, extension->grown->disk->path));
 
-	xmlFreeDoc(running);
 	return is_whole && extension->volume->size > extension->to ? extension->volume->size
 								   : extension->to;
 }

@@ -17,6 +17,7 @@
 #include "drbd/drbd.h"
 #include "drbd/replica_checksums.h"
 #include "guest/drbd/drbd_config.h"
+#include "guest/guest.h"
 #include "storage/replica_hosts.h"
 #include "storage/storage_proof.h"
 
@@ -230,8 +231,8 @@ static int count_snapshot_volumes(const struct host_facts *facts, const char *uu
 {
 	int count = 0;
 
-	for (int i = 0; i < facts->volumes; i++) {
-		const char *owner = find_snapshot_owner(&facts->volume[i]);
+	guest_each_volume (volume, facts) {
+		const char *owner = find_snapshot_owner(volume);
 
 		count += owner && strcmp(owner, uuid) == 0;
 	}
@@ -268,8 +269,7 @@ static enum exit_code find_damaged_snapshots(struct replica_proof *proof, const 
 {
 	const struct host_facts *facts = find_facts(&proof->request, proof->request.other);
 
-	for (int i = 0; i < facts->volumes; i++) {
-		const struct host_volume *volume = &facts->volume[i];
+	guest_each_volume (volume, facts) {
 		const char *uuid = find_snapshot_owner(volume);
 
 		if (!uuid || !is_snapshot_of_replica(facts, volume, resource))

@@ -14,13 +14,16 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "guest/guest.h"
 #include "guest/guest_groups.h"
+#include "guest/guest_kept.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
 #include "guest/host_list.h"
 #include "guest/hypervisor.h"
 #include "guest/vm_definition.h"
 #include "remote/host_facts.h"
+#include "remote/volume.h"
 #include "storage/drbd_disks.h"
 #include "storage/guest_users.h"
 #include "storage/storage_directory.h"
@@ -31,19 +34,11 @@
 static const struct storage_kind *const storage_kinds[] = { &storage_drbd, &storage_lvm,
 	&storage_directory, NULL };
 
-/* The host whose view of the storage counts: this one, or else the first. */
-static const struct host_facts *find_reference(const struct guest *guest)
-{
-	int self = guest_host_number(guest, guest->self);
-
-	return &guest->facts[self < 0 ? 0 : self];
-}
-
 /* The only group that this host has in common with another candidate, if that is shared; or NULL.
  */
 static const char *find_only_shared_group(const struct guest *guest)
 {
-	const struct host_facts *own = find_reference(guest);
+	const struct host_facts *own = guest_nearest_host(guest);
 	const char *found = NULL;
 
 	for (int i = 0; i < own->groups; i++) {
@@ -64,11 +59,11 @@ static const char *find_only_shared_group(const struct guest *guest)
 /* NULL: DRBD chooses among the local groups. */
 static const char *choose_group(const struct guest *guest, const xmlNode *model)
 {
-	const char *group = model ? cib_parameter(model, "volume_group") : "";
+	const char *group = guest_resource_group(model);
 
-	if (*group && host_find_group(find_reference(guest), group))
+	if (*group && host_find_group(guest_nearest_host(guest), group))
 		return group;
-	return model && *cib_parameter(model, "mirrors") ? NULL : find_only_shared_group(guest);
+	return guest_resource_mirrors(model).count ? NULL : find_only_shared_group(guest);
 }
 
 /* Another host that has this group of the VM's only host, even if it is off now; or NULL. */
@@ -77,7 +72,7 @@ static const char *find_sharer(const struct guest *guest, const char *group)
 	cib_each_of_agent (vm, xmlDocGetRootElement(guest->cib), guest_agents) {
 		struct words hosts = { 0 };
 
-		if (strcmp(cib_parameter(vm, "volume_group"), group) == 0)
+		if (strcmp(guest_resource_group(vm), group) == 0)
 			hosts = host_list_holders(vm);
 		if (hosts.count > 1 && words_contain(&hosts, guest->hosts[0]))
 			return hosts.word[strcmp(hosts.word[0], guest->hosts[0]) == 0];
@@ -100,8 +95,8 @@ static const char *choose_local_group(const struct guest *guest, const xmlNode *
 	for (int i = 0; i < own->groups; i++)
 		if (!find_sharer(guest, own->group[i].name))
 			words_add(&local, own->group[i].name);
-	if (model && words_contain(&local, cib_parameter(model, "volume_group")))
-		return cib_parameter(model, "volume_group");
+	if (model && words_contain(&local, guest_resource_group(model)))
+		return guest_resource_group(model);
 	if (local.count > 1)
 		cli_error(0, arena_printf("there are %s", words_join(&local, ", ")),
 			"select a volume group with --volume-group=NAME");
@@ -155,8 +150,7 @@ static const char *find_model_directory(const struct guest *guest, const xmlNode
 			return NULL;
 	vm_each_disk (disk, definition ? definition->domain : NULL)
 		if (!disk.is_read_only)
-			return disk.is_file && *disk.path == '/' &&
-					       strncmp(disk.path, "/dev/", 5) != 0
+			return disk.is_file && guest_place_of_path(disk.path) == GUEST_IN_FILE
 				       ? arena_printf("%.*s",
 						 (int)(strrchr(disk.path, '/') - disk.path),
 						 disk.path)
@@ -167,7 +161,7 @@ static const char *find_model_directory(const struct guest *guest, const xmlNode
 enum exit_code storage_discover(struct storage_choice *ret, const struct guest *guest,
 	const char *directory, const char *group, const xmlNode *model)
 {
-	const struct host_facts *own = find_reference(guest);
+	const struct host_facts *own = guest_nearest_host(guest);
 	struct words sharers = { 0 };
 
 	if (!directory && !group)
@@ -202,9 +196,56 @@ const struct storage_kind *storage_of_disk(const struct guest_disk *disk)
 	return kinds[disk->place];
 }
 
+bool storage_has_files(const struct guest_disk *disk)
+{
+	return disk->place == GUEST_IN_FILE;
+}
+
+bool storage_is_replicated(const char *path)
+{
+	return guest_place_of_path(path) == GUEST_ON_MIRROR;
+}
+
+bool storage_is_device(const char *path)
+{
+	return storage_is_replicated(path) || guest_place_of_path(path) == GUEST_ON_VOLUME;
+}
+
+bool storage_is_named_by(const xmlNode *primitive)
+{
+	return guest_resource_mirrors(primitive).count || *guest_resource_group(primitive);
+}
+
+/* True if the path is that of a volume in one of the hosts' groups, even if there is none. */
+static bool is_volume_path(const struct guest *guest, const char *path)
+{
+	struct volume_id volume;
+
+	if (!volume_parse(path, &volume))
+		return false;
+	for (int i = 0; i < guest->count; i++)
+		if (host_find_group(&guest->facts[i], volume.group))
+			return true;
+	return false;
+}
+
+const char *storage_describe_left(const struct guest *guest, const struct guest_disk *disk)
+{
+	if (disk->place != GUEST_ELSEWHERE)
+		return storage_has_files(disk) ? arena_printf("%s stays", disk->path) : NULL;
+	if (is_volume_path(guest, disk->path))
+		return arena_printf("%s is gone already", disk->path);
+	if (*disk->path)
+		return arena_printf("%s stays, because it is not a volume", disk->path);
+	if (disk->read_only)
+		return NULL;
+	return arena_printf(
+		"its disk %s stays, because it is in a libvirt pool or on the network", disk->name);
+}
+
 const struct storage_kind *storage_of_leftover(const struct guest *guest, const char *name)
 {
-	if (storage_lvm_has_leftover(guest, name))
+	if (storage_lvm_find_leftover(guest, name))
 		return &storage_lvm;
 	return drbd_disks_find_pending_removal(guest, name) ? &storage_drbd : NULL;
 }
@@ -215,12 +256,33 @@ struct removal_proof {
 	bool keep;
 };
 
+/* LVM removes a volume's snapshots with it, and a snapshot may be someone's backup. */
+static enum exit_code check_snapshots(const struct guest *guest, bool keep, int host)
+{
+	const struct host_facts *facts = &guest->facts[host];
+
+	guest_each_volume (volume, facts) {
+		const struct host_volume *snapshot = host_find_snapshot(facts, volume);
+
+		if (snapshot && guest_has_volume(guest, host, volume) &&
+			(!guest_keeps_volume(guest, keep, host, volume) ||
+				strstr(snapshot->tags, SNAPSHOT_TAG)))
+			return cli_error(0, host_snapshot_hint(snapshot),
+				"'%s' stays: '%s' on '%s' would be lost, because it is a snapshot of its disk",
+				guest->name, snapshot->path, facts->host);
+	}
+	return EXIT_OK;
+}
+
 const struct removal_proof *storage_prove_removal(
 	struct plan *plan, const struct guest *guest, const struct guest_disk *only, bool keep)
 {
 	struct removal_proof *proof = arena_alloc(sizeof(*proof));
 
 	*proof = (struct removal_proof){ guest, only, keep };
+	for (int i = 0; plan && i < guest->count; i++)
+		if (check_snapshots(guest, keep, i) != EXIT_OK)
+			return NULL;
 	if (guest_check_disk_users(guest, only, keep ? DISKS_KEPT : DISKS_DELETED) != EXIT_OK)
 		return NULL;
 	for (int i = 0; plan && storage_kinds[i]; i++)
@@ -232,6 +294,9 @@ const struct removal_proof *storage_prove_removal(
 
 void storage_plan_removal(struct plan *plan, const struct removal_proof *proof)
 {
+	for (int i = 0; storage_kinds[i]; i++)
+		if (storage_kinds[i]->mark_removal)
+			storage_kinds[i]->mark_removal(plan, proof->guest, proof->keep);
 	for (int i = 0; storage_kinds[i]; i++)
 		storage_kinds[i]->plan_removal(plan, proof->guest, proof->keep);
 }

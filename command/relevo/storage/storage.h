@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Discovers the kind of storage of a new VM, and of existing disks. */
+/* Identifies the kind of storage of a new VM and of existing disks, and proves their removal. */
 #ifndef RELEVO_STORAGE_H
 #define RELEVO_STORAGE_H
 
@@ -26,6 +26,19 @@ enum exit_code storage_discover(struct storage_choice *ret, const struct guest *
 
 /* NULL if relevo does not manage what the disk is on. */
 const struct storage_kind *storage_of_disk(const struct guest_disk *disk);
+
+/* True for a disk that is an image in a directory. */
+bool storage_has_files(const struct guest_disk *disk);
+
+/* By the path alone: true for any block device, and for a device that DRBD replicates. */
+bool storage_is_device(const char *path);
+bool storage_is_replicated(const char *path);
+
+/* True if the parameters of a VM's resource name its storage, so that it can be a model. */
+bool storage_is_named_by(const xmlNode *primitive);
+
+/* Why a drive that is no image of the VM stays when the VM is removed; NULL for a volume. */
+const char *storage_describe_left(const struct guest *guest, const struct guest_disk *disk);
 
 /* The kind of a disk with this name that only an interrupted removal has left, or NULL. */
 const struct storage_kind *storage_of_leftover(const struct guest *guest, const char *name);

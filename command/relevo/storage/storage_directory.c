@@ -13,6 +13,7 @@
 #include "cli/format.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "guest/guest.h"
 #include "guest/guest_firmware.h"
 #include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
@@ -29,12 +30,12 @@
 #include "storage/storage_access.h"
 #include "storage/storage_proof.h"
 
-static const char *next_line(const char *text, char ret[256])
+/* A line of a reply, counted from 0; "" if it is missing. */
+static const char *read_line(const char *text, int number)
 {
-	size_t length = strcspn(text, "\n\1");
-
-	snprintf(ret, 256, "%.*s", (int)length, text);
-	return text + length + (text[length] == '\n');
+	for (; number && strchr(text, '\n'); number--)
+		text = strchr(text, '\n') + 1;
+	return arena_printf("%.*s", number ? 0 : (int)strcspn(text, "\n\1"), text);
 }
 
 /* True if an interrupted run has created this file: the unfinished definition names it. */
@@ -45,9 +46,8 @@ static bool is_leftover(const struct guest *guest, const char *path)
 		     guest_read_firmware(xmlDocGetRootElement(guest->xml), &firmware) &&
 		     strcmp(path, guest_firmware_file(guest->name, guest->disk->path)) == 0;
 
-	for (int i = 0; i < guest->disks; i++)
-		named = named ||
-			(!guest->disk[i].read_only && volume_same(guest->disk[i].path, path));
+	guest_each_disk (disk, guest)
+		named = named || (!disk->read_only && volume_same(disk->path, path));
 	return named && guest_is_unfinished(guest);
 }
 
@@ -60,18 +60,13 @@ static bool is_shared_type(const char *type)
 enum exit_code storage_directory_hosts(
 	struct words *ret, const struct guest *guest, const char *directory)
 {
-	struct host_call calls[PLAN_HOSTS] = { 0 };
-	enum exit_code code = host_ask_all(calls, guest->self, guest->hosts, guest->count,
-		shell_command("relevo_directory_facts %s %s", directory, directory));
+	const char *replies[PLAN_HOSTS];
+	enum exit_code code = guest_ask_hosts(guest,
+		shell_command("relevo_directory_facts %s %s", directory, directory), replies);
 
-	for (int i = 0; i < guest->count; i++) {
-		char type[256];
-
-		next_line(calls[i].text, type);
-		if (is_shared_type(type))
+	for (int i = 0; i < guest->count && code == EXIT_OK; i++)
+		if (is_shared_type(read_line(replies[i], 0)))
 			words_add(ret, guest->hosts[i]);
-		free(calls[i].text);
-	}
 	return code;
 }
 
@@ -80,10 +75,9 @@ enum exit_code storage_directory_hosts(
 static enum exit_code check_directory(
 	const struct new_disk *disk, const struct guest *guest, const struct host_call *call)
 {
-	char type[256], available[256], file[256], free[24];
-	const char *rest = next_line(next_line(call->text, type), available);
+	const char *type = read_line(call->text, 0), *available = read_line(call->text, 1);
+	const char *file = read_line(call->text, 2);
 
-	next_line(rest, file);
 	if (!*type)
 		return cli_error(0, "mount it there", "there is no directory '%s' on '%s'",
 			disk->place, call->host);
@@ -96,7 +90,7 @@ static enum exit_code check_directory(
 			0, "choose another name, or remove it", "there is a file '%s'", file);
 	if (atoll(available) < disk->size && !disk->is_empty && call->host == guest->hosts[0])
 		cli_report(guest->name, "'%s' has %s free, which is less than its disk may take",
-			disk->place, format_bytes(free, atoll(available)));
+			disk->place, format_size(atoll(available)));
 	return EXIT_OK;
 }
 
@@ -128,10 +122,8 @@ static enum exit_code allocate(struct new_disk *disk, const struct guest *guest)
 
 static void describe(const struct new_disk *disk, const struct guest *guest, int width)
 {
-	char size[24];
-
 	printf("  %-*s  %s, up to %s\n", width, guest_is_local(guest) ? guest->all : "shared",
-		disk->path, format_bytes(size, disk->size));
+		disk->path, format_size(disk->size));
 }
 
 static void plan_cleanup(struct plan *plan, const struct guest *guest, const struct new_disk *last)
@@ -283,8 +275,7 @@ static bool plan_deletion(
 	bool is_deleted = false;
 
 	for (int i = 0; i < guest->count; i++) {
-		for (const struct guest_disk *disk = guest->disk; disk < guest->disk + guest->disks;
-			disk++)
+		guest_each_disk (disk, guest)
 			if ((!only || disk == only) && guest_owns_image(guest, i, disk))
 				words_add(&images[i], disk->path);
 		is_deleted |= images[i].count > 0;

@@ -20,10 +20,12 @@
 #include "remote/host_facts.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
-#include "storage/block_fill.h"
 #include "storage/drbd_disks.h"
 #include "storage/drbd_grow.h"
+#include "storage/drbd_move.h"
+#include "storage/drbd_new.h"
 #include "storage/drbd_removal.h"
+#include "storage/storage_lvm.h"
 
 /* A volume with raw data becomes the backing disk of this host's replica. An image is converted. */
 static void adopt_volume(struct new_disk *disk)
@@ -98,17 +100,17 @@ static void describe(const struct new_disk *disk, const struct guest *guest, int
 {
 	const struct new_drbd *mirror = &disk->mirror;
 	const char *both_hosts = arena_printf("%s, %s", guest->hosts[0], guest->hosts[1]);
-	char size[24], available[2][24];
+	const char *available[2];
 
 	for (int i = 0; i < 2; i++)
-		format_bytes(
-			available[i], host_find_group(&guest->facts[i], mirror->group)->free_bytes);
+		available[i] =
+			format_size(host_find_group(&guest->facts[i], mirror->group)->free_bytes);
 	if (mirror->adopted)
 		printf("  %-*s  %s, %s, as it is\n", width, guest->hosts[mirror->host[0]],
-			mirror->adopted, format_bytes(size, mirror->size));
+			mirror->adopted, format_size(mirror->size));
 	printf("  %-*s  volume %s/%s, %s (free: %s on %s, %s on %s)\n", width,
 		mirror->adopted ? guest->hosts[mirror->host[1]] : both_hosts, mirror->group,
-		mirror->volume, format_bytes(size, mirror->size), available[0], guest->hosts[0],
+		mirror->volume, format_size(mirror->size), available[0], guest->hosts[0],
 		available[1], guest->hosts[1]);
 	printf("  %-*s  DRBD resource %s: /dev/drbd%d, TCP port %d\n", width, both_hosts,
 		mirror->name, mirror->minor, mirror->port);
@@ -179,17 +181,19 @@ static void plan_finish(struct plan *plan, const struct guest *guest, const stru
 const struct storage_kind storage_drbd = {
 	.format = "raw",
 	.is_block = true,
+	.wants_io_uring = true,
 	.allocate = allocate,
 	.describe = describe,
 	.plan_cleanup = plan_cleanup,
 	.plan_create = plan_create,
 	.plan_write = plan_write,
-	.fill = block_fill,
+	.fill = storage_lvm_fill,
 	.add_entries = add_entries,
 	.plan_finish = plan_finish,
 	.grow_disk = drbd_grow,
 	.add_disk = drbd_disks_add,
 	.finish_disk = drbd_disks_finish,
+	.move_disk = drbd_move,
 	.remove_disk = drbd_disks_remove,
 	.check_removal = drbd_removal_check,
 	.plan_removal = drbd_removal_plan,

@@ -2,7 +2,8 @@
 /*
  * What relevo does with the disks of a VM, for each kind of storage. The functions check, and add
  * steps to a plan. Those that return an exit code report a refusal. `add_entries`, `plan_finish`,
- * `finish_disk` and `check_removal` may be NULL. storage.h finds the kind.
+ * `finish_disk`, `move_disk`, `check_removal` and `mark_removal` may be NULL. storage.h finds the
+ * kind.
  */
 #ifndef RELEVO_STORAGE_KIND_H
 #define RELEVO_STORAGE_KIND_H
@@ -70,6 +71,7 @@ struct storage_kind {
 	const char *format; /* of a disk, for QEMU */
 	bool is_block;
 	bool is_shared; /* any number of hosts; otherwise each has a replica, and there are two */
+	bool wants_io_uring; /* a suspended disk blocks only a worker thread of the kernel */
 
 	/* A new VM, on the hosts of `guest`. `last` is its last disk. */
 	enum exit_code (*allocate)(struct new_disk *disk, const struct guest *guest);
@@ -95,12 +97,17 @@ struct storage_kind {
 	enum exit_code (*grow_disk)(struct disk_change *change, const struct grown_disk *grown);
 	enum exit_code (*add_disk)(struct disk_change *change, struct added_disk *added);
 	void (*finish_disk)(struct disk_change *change);
+	/* To another volume group, unless the disk is there already. */
+	enum exit_code (*move_disk)(struct disk_change *change, const struct guest_disk *disk,
+		const char *group, bool *ret_moves);
 	/* After the VM has released it. The definition may no longer have a disk of this name. */
 	enum exit_code (*remove_disk)(
 		struct disk_change *change, const char *name, bool *ret_is_deleted);
 
-	/* The removal of a VM, for whichever of its disks are of this kind. Both run on any VM. */
+	/* The removal of a VM, for whichever of its disks are of this kind. All run on any VM.
+	 * All kinds mark what they will remove before any kind removes something. */
 	enum exit_code (*check_removal)(struct plan *plan, const struct guest *guest, bool keep);
+	void (*mark_removal)(struct plan *plan, const struct guest *guest, bool keep);
 	void (*plan_removal)(struct plan *plan, const struct guest *guest, bool keep);
 };
 

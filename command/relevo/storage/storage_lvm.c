@@ -11,10 +11,8 @@
 #include <string.h>
 #include <strings.h>
 
-#include "base/cleanup.h"
 #include "base/value.h"
 #include "base/xml.h"
-#include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/message.h"
@@ -26,22 +24,15 @@
 #include "guest/guest_kept.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
+#include "guest/guest_steps.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
 #include "remote/volume.h"
-#include "storage/block_fill.h"
 #include "storage/lvm_grow.h"
 #include "storage/shared_group.h"
 #include "storage/storage_access.h"
 #include "storage/storage_proof.h"
-
-static const char *unfinished_tag(const struct guest *guest, const char *suffix)
-{
-	auto_free char *tag = guest_tag(guest->name);
-
-	return arena_printf("%s%s", tag, suffix);
-}
 
 static struct shared_group find_group_of(const struct guest *guest, const char *path)
 {
@@ -51,22 +42,10 @@ static struct shared_group find_group_of(const struct guest *guest, const char *
 	return shared_group_find(guest, volume.group);
 }
 
-static long long round_to_extents(const struct shared_group *group, long long bytes)
-{
-	long long extent = group->group->extent ? group->group->extent : 4 << 20;
-
-	return (bytes + extent - 1) / extent * extent;
-}
-
 static enum exit_code check_space(const struct shared_group *group, long long needed)
 {
-	char size[24];
-
-	if (needed <= group->group->free_bytes)
-		return EXIT_OK;
-	return cli_error(0, "a smaller size, or vgextend", "the volume group '%s' on '%s' lacks %s",
-		group->group->name, group->facts->host,
-		format_bytes(size, needed - group->group->free_bytes));
+	return guest_check_space(
+		group->facts, group->group->name, needed, "a smaller size, or vgextend");
 }
 
 static enum exit_code check_all_see(const struct shared_group *group, const char *name)
@@ -87,9 +66,7 @@ static struct words list_tagged(
 	struct words paths = { 0 };
 
 	*ret_size = 0;
-	for (int i = 0; i < group->facts->volumes; i++) {
-		const struct host_volume *volume = &group->facts->volume[i];
-
+	guest_each_volume (volume, group->facts) {
 		if (strcmp(volume->group, group->group->name) == 0 &&
 			guest_has_tag(group->guest, volume, suffix)) {
 			words_add(&paths, volume->path);
@@ -161,7 +138,7 @@ static enum exit_code allocate(struct new_disk *disk, const struct guest *guest)
 	if (disk->is_adopted)
 		return EXIT_OK;
 	for (const struct new_disk *other = disk; other; other = other->previous)
-		needed += other->is_adopted ? 0 : round_to_extents(&group, other->size);
+		needed += other->is_adopted ? 0 : guest_round_to_extents(group.group, other->size);
 	disk->path = arena_printf("/dev/%s/%s", disk->place, disk->name);
 	return check_new_volume(&group, disk->path, "", needed);
 }
@@ -170,14 +147,14 @@ static void describe(const struct new_disk *disk, const struct guest *guest, int
 {
 	struct shared_group group = shared_group_find(guest, disk->place);
 	const char *where = group.is_local ? guest->all : "shared";
-	char size[24], available[24];
+	char size[24];
 
 	format_bytes(size, disk->size);
 	if (disk->is_adopted)
 		printf("  %-*s  %s, %s, as it is\n", width, where, disk->path, size);
 	else
 		printf("  %-*s  volume %s/%s, %s (free: %s)\n", width, where, disk->place,
-			disk->name, size, format_bytes(available, group.group->free_bytes));
+			disk->name, size, format_size(group.group->free_bytes));
 }
 
 static void plan_cleanup(struct plan *plan, const struct guest *guest, const struct new_disk *last)
@@ -197,7 +174,7 @@ static void plan_cleanup(struct plan *plan, const struct guest *guest, const str
 static void plan_adoption(
 	struct plan *plan, const struct shared_group *group, const struct new_disk *disk)
 {
-	const char *tag = unfinished_tag(group->guest, GUEST_TAG_ADOPTED);
+	const char *tag = guest_tag(group->guest, GUEST_TAG_ADOPTED);
 	struct commands run = proof_check_volume(disk->old_volume);
 	struct commands undo = shell_command("lvchange --quiet --activate y %s", disk->path);
 	const char *earlier = shared_group_owner(disk->old_volume);
@@ -221,7 +198,7 @@ static void plan_create(struct plan *plan, const struct guest *guest, const stru
 		plan_adoption(plan, &group, disk);
 		return;
 	}
-	shared_group_create(plan, &group, disk->name, disk->size, unfinished_tag(guest, ""));
+	shared_group_create(plan, &group, disk->name, disk->size, guest_tag(guest, ""));
 	shared_group_change(plan, &group,
 		shell_command("lvchange --quiet --addtag " SHARED_OWNER_TAG "%s %s", disk->owner,
 			disk->path));
@@ -231,6 +208,13 @@ static struct plan_step *plan_write(struct plan *plan, const struct guest *guest
 	const struct new_disk *disk, struct commands write)
 {
 	return plan_add_step(plan, guest->self, "relevo_with_volume %s %s", disk->path, write.text);
+}
+
+struct commands storage_lvm_fill(const struct new_disk *disk, const struct words *source)
+{
+	return source ? shell_command("qemu-img convert -p -n --target-is-zero -O raw %p %s",
+				source, disk->path)
+		      : (struct commands){ 0 };
 }
 
 static void add_entries(const struct cib_entries *entries, const struct guest *guest,
@@ -246,9 +230,9 @@ static void plan_finish(struct plan *plan, const struct guest *guest, const stru
 	struct shared_group group = find_group_of(guest, last->path);
 	struct words tags = { 0 };
 
-	words_add(&tags, unfinished_tag(guest, ""));
+	words_add(&tags, guest_tag(guest, ""));
 	if (group.is_local)
-		words_add(&tags, unfinished_tag(guest, GUEST_TAG_ADOPTED));
+		words_add(&tags, guest_tag(guest, GUEST_TAG_ADOPTED));
 	if (group.group)
 		shared_group_change(plan, &group, shell_command("relevo_remove_tags %p", &tags));
 }
@@ -278,7 +262,7 @@ static enum exit_code grow_disk(struct disk_change *change, const struct grown_d
 			0, NULL, "'%s' on '%s' is not an LVM volume", grown->disk->path, guest->on);
 	if (group.is_shared)
 		storage_access_require_group(change->plan, group.hosts, volume->group, false);
-	size = round_to_extents(&group, grown->target);
+	size = guest_round_to_extents(group.group, grown->target);
 	if (check_plain(&group, volume) != EXIT_OK ||
 		check_space(&group, size - volume->size) != EXIT_OK)
 		return EXIT_REFUSED;
@@ -296,7 +280,7 @@ static enum exit_code check_addition(struct disk_change *change, const struct sh
 	const struct guest *guest = change->guest;
 
 	if (!group->group || !*guest->uuid ||
-		strcmp(cib_parameter(guest->primitive, "volume_group"), group->group->name) != 0)
+		strcmp(guest_resource_group(guest->primitive), group->group->name) != 0)
 		return cli_error(0, "add the disk by hand",
 			"the agent of '%s' does not activate the volume '%s', so it would not activate a new one",
 			guest->name, guest->disk->path);
@@ -316,7 +300,7 @@ static enum exit_code add_disk(struct disk_change *change, struct added_disk *ad
 {
 	const struct guest *guest = change->guest;
 	struct shared_group group = find_group_of(guest, guest->disk->path);
-	auto_free char *pending = guest_find_pending_disk(guest, GUEST_TAG_ADDING_DISK);
+	const char *pending = guest_find_pending_disk(guest, GUEST_TAG_ADDING_DISK);
 	const char *name, *suffix, *tag;
 	long long size;
 	struct words leftovers;
@@ -327,15 +311,15 @@ static enum exit_code add_disk(struct disk_change *change, struct added_disk *ad
 		snprintf(added->name, sizeof(added->name), "%s", pending);
 	name = arena_printf("%s-%s", guest->id, added->name);
 	suffix = arena_printf(".%s" GUEST_TAG_ADDING_DISK, added->name);
-	tag = unfinished_tag(guest, suffix);
+	tag = guest_tag(guest, suffix);
 	added->path = arena_printf("/dev/%s/%s", group.group->name, name);
 	added->summary = group.is_local ? "a local volume, " : "a shared volume, ";
-	if (check_new_volume(&group, added->path, suffix, round_to_extents(&group, added->size)) !=
-		EXIT_OK)
+	if (check_new_volume(&group, added->path, suffix,
+		    guest_round_to_extents(group.group, added->size)) != EXIT_OK)
 		return EXIT_REFUSED;
 	leftovers = list_tagged(&group, suffix, &size);
 	if (*shared_group_owner(host_find_volume(group.facts, added->path))) {
-		if (size != round_to_extents(&group, added->size))
+		if (size != guest_round_to_extents(group.group, added->size))
 			return cli_error(0, NULL,
 				"an earlier run that adds a disk was interrupted: relevo change %s disk=+%lldM completes it",
 				guest->name, size >> 20);
@@ -384,12 +368,11 @@ static enum exit_code check_deletion(
 	return check_plain(group, volume);
 }
 
-static const struct host_volume *find_leftover(const struct guest *guest, const char *name)
+const struct host_volume *storage_lvm_find_leftover(const struct guest *guest, const char *name)
 {
 	for (int i = 0; i < guest->count; i++)
-		for (int j = 0; j < guest->facts[i].volumes; j++) {
-			const struct host_volume *volume = &guest->facts[i].volume[j];
-			auto_free char *disk =
+		guest_each_volume (volume, &guest->facts[i]) {
+			const char *disk =
 				guest_pending_disk(guest, volume, GUEST_TAG_REMOVING_DISK);
 
 			if (disk && strcmp(disk, name) == 0 &&
@@ -400,20 +383,15 @@ static const struct host_volume *find_leftover(const struct guest *guest, const 
 	return NULL;
 }
 
-bool storage_lvm_has_leftover(const struct guest *guest, const char *name)
-{
-	return find_leftover(guest, name);
-}
-
 /* The tag lets a repeated command find the volume after the definition has lost it. */
 static enum exit_code remove_disk(
 	struct disk_change *change, const char *name, bool *ret_is_deleted)
 {
 	const struct guest *guest = change->guest;
 	const struct guest_disk *disk = guest_find_disk(guest, name);
-	const struct host_volume *leftover = find_leftover(guest, name), *volume;
+	const struct host_volume *leftover = storage_lvm_find_leftover(guest, name), *volume;
 	const char *path = disk ? disk->path : leftover ? leftover->path : "";
-	const char *tag = unfinished_tag(guest, arena_printf(".%s" GUEST_TAG_REMOVING_DISK, name));
+	const char *tag = guest_tag(guest, arena_printf(".%s" GUEST_TAG_REMOVING_DISK, name));
 	struct shared_group group = find_group_of(guest, path);
 	struct words paths = { 0 };
 
@@ -439,14 +417,11 @@ static struct words list_groups(const struct guest *guest)
 	struct words names = { 0 };
 
 	for (int i = 0; i < guest->count; i++)
-		for (int j = 0; j < guest->facts[i].volumes; j++) {
-			const struct host_volume *volume = &guest->facts[i].volume[j];
-
+		guest_each_volume (volume, &guest->facts[i])
 			if (!words_contain(&names, volume->group) &&
 				guest_has_volume(guest, i, volume) &&
 				guest_find_group_sharer(guest, &guest->facts[i], volume->group))
 				words_add(&names, volume->group);
-		}
 	return names;
 }
 
@@ -455,14 +430,11 @@ static struct words list_volumes(const struct shared_group *group)
 	int host = (int)(group->facts - group->guest->facts);
 	struct words paths = { 0 };
 
-	for (int i = 0; i < group->facts->volumes; i++) {
-		const struct host_volume *volume = &group->facts->volume[i];
-
+	guest_each_volume (volume, group->facts)
 		if (strcmp(volume->group, group->group->name) == 0 &&
 			guest_has_volume(group->guest, host, volume) &&
 			!guest_keeps_volume(group->guest, false, host, volume))
 			words_add(&paths, volume->path);
-	}
 	return paths;
 }
 
@@ -481,7 +453,7 @@ static enum exit_code check_one_group(const struct shared_group *group)
 	return EXIT_OK;
 }
 
-/* True for a volume of a VM without failover. drbd_removal.h deletes it, or else it is kept. */
+/* True for a volume of a VM without failover. */
 static bool is_local_volume(const struct guest *guest, const struct host_volume *volume)
 {
 	return guest_is_local(guest) && guest_has_volume(guest, 0, volume) &&
@@ -504,11 +476,74 @@ static enum exit_code check_local_removal(const struct guest *guest, bool keep)
 	return code;
 }
 
+/* The VM's local volumes on a host, also those below DRBD, that are kept, or those that are
+ * removed. */
+static struct words list_local(const struct guest *guest, bool keep, int host, bool kept)
+{
+	const struct host_facts *facts = &guest->facts[host];
+	struct words list = { 0 };
+
+	guest_each_volume (volume, facts)
+		if (guest_has_volume(guest, host, volume) &&
+			guest_keeps_volume(guest, keep, host, volume) == kept &&
+			!guest_find_group_sharer(guest, facts, volume->group))
+			words_add(&list, volume->path);
+	return list;
+}
+
+static void add_tag(struct guest_steps *steps, int host, const char *tag, struct words volumes)
+{
+	if (!volumes.count)
+		return;
+	shell_add(&steps->run[host], "lvchange --quiet --addtag %s %p", tag, &volumes);
+	shell_add(&steps->undo[host], "lvchange --quiet --deltag %s %p", tag, &volumes);
+}
+
+/* Tags the volumes, so that they are found after the files that name them are gone. */
+static void mark_removal(struct plan *plan, const struct guest *guest, bool keep)
+{
+	struct guest_steps steps = { 0 };
+
+	for (int i = 0; i < guest->count; i++) {
+		add_tag(&steps, i, guest_tag(guest, GUEST_TAG_REMOVING),
+			list_local(guest, keep, i, false));
+		add_tag(&steps, i, guest_tag(guest, GUEST_TAG_KEPT),
+			list_local(guest, keep, i, true));
+	}
+	guest_plan_steps(plan, guest, &steps, NULL, false);
+}
+
+/* The kept volumes lose their tags last, because those show a repeated command what to remove. */
+static void plan_local_removal(struct plan *plan, const struct guest *guest, bool keep)
+{
+	struct guest_steps remove = { 0 }, untag = { 0 };
+	const char *tag = guest_tag(guest, "");
+
+	for (int i = 0; i < guest->count; i++) {
+		struct words removed = list_local(guest, keep, i, false),
+			     kept = list_local(guest, keep, i, true);
+
+		if (removed.count) {
+			remove.run[i] = proof_remove_volumes(&guest->facts[i], &removed);
+			shell_add(&remove.run[i], "relevo_flush_lvm");
+		}
+		if (kept.count) {
+			shell_add(&untag.run[i],
+				"lvchange --quiet --deltag %s --deltag %s" GUEST_TAG_KEPT
+				" --deltag %s" GUEST_TAG_ADOPTED " --deltag %s" GUEST_TAG_REMOVING
+				" %p",
+				tag, tag, tag, tag, &kept);
+			shell_add(&untag.run[i], "relevo_flush_lvm");
+		}
+	}
+	guest_plan_steps(plan, guest, &remove, NULL, true);
+	guest_plan_steps(plan, guest, &untag, NULL, true);
+}
+
 /* A local volume that is kept becomes an ordinary one, which LVM activates at each boot. */
 static void plan_local_release(struct plan *plan, const struct guest *guest, bool keep)
 {
-	for (int i = 0; i < guest->facts->volumes; i++) {
-		const struct host_volume *volume = &guest->facts->volume[i];
+	guest_each_volume (volume, guest->facts) {
 		struct plan_step *step;
 
 		if (!is_local_volume(guest, volume) ||
@@ -546,6 +581,7 @@ static void plan_removal(struct plan *plan, const struct guest *guest, bool keep
 {
 	struct words names = list_groups(guest);
 
+	plan_local_removal(plan, guest, keep);
 	plan_local_release(plan, guest, keep);
 	for (int i = 0; i < names.count; i++) {
 		struct shared_group group = shared_group_find(guest, names.word[i]);
@@ -577,7 +613,7 @@ const struct storage_kind storage_lvm = {
 	.plan_cleanup = plan_cleanup,
 	.plan_create = plan_create,
 	.plan_write = plan_write,
-	.fill = block_fill,
+	.fill = storage_lvm_fill,
 	.add_entries = add_entries,
 	.plan_finish = plan_finish,
 	.grow_disk = grow_disk,
@@ -585,5 +621,6 @@ const struct storage_kind storage_lvm = {
 	.finish_disk = finish_disk,
 	.remove_disk = remove_disk,
 	.check_removal = check_removal,
+	.mark_removal = mark_removal,
 	.plan_removal = plan_removal,
 };

@@ -13,10 +13,13 @@
 #include "base/host_name.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
+#include "cli/message.h"
 #include "cluster/data_records.h"
+#include "guest/guest.h"
 #include "guest/guest_parts.h"
 #include "guest/host_list.h"
 #include "guest/hypervisor.h"
+#include "remote/host_facts.h"
 #include "remote/reply.h"
 #include "remote/ssh.h"
 
@@ -66,6 +69,23 @@ struct commands proof_remove_volumes(const struct host_facts *facts, const struc
 	return commands;
 }
 
+struct commands proof_remove_new_volumes(const char *tag)
+{
+	return shell_command("relevo_remove_tagged_volumes %s", tag);
+}
+
+enum exit_code proof_check_no_snapshot(
+	const struct host_facts *facts, const struct host_volume *volume, const char *name)
+{
+	const struct host_volume *snapshot = volume ? host_find_snapshot(facts, volume) : NULL;
+
+	if (!snapshot)
+		return EXIT_OK;
+	return cli_error(0, host_snapshot_hint(snapshot),
+		"'%s' on '%s' would be lost, because it is a snapshot of '%s'", snapshot->path,
+		facts->host, name);
+}
+
 static struct commands check_host(const struct guest *guest, int host)
 {
 	const struct host_facts *facts = &guest->facts[host];
@@ -75,9 +95,9 @@ static struct commands check_host(const struct guest *guest, int host)
 		arena_printf("%.*s", (int)strcspn(version, "\n"), version));
 	struct words paths = { 0 };
 
-	for (int i = 0; i < facts->volumes; i++)
-		if (guest_has_volume(guest, host, &facts->volume[i]))
-			words_add(&paths, facts->volume[i].path);
+	guest_each_volume (volume, facts)
+		if (guest_has_volume(guest, host, volume))
+			words_add(&paths, volume->path);
 	if (paths.count)
 		shell_append(&commands, proof_check_volumes(facts, &paths));
 	return commands;

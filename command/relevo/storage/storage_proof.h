@@ -6,6 +6,7 @@
 #ifndef RELEVO_STORAGE_PROOF_H
 #define RELEVO_STORAGE_PROOF_H
 
+#include "cli/message.h"
 #include "cli/words.h"
 #include "guest/guest.h"
 #include "guest/guest_steps.h"
@@ -34,9 +35,16 @@ void proof_grow_disk(struct plan *plan, const struct guest *guest, const struct 
 /* Commands that remove these volumes of the host, or none if one has another UUID by then. */
 struct commands proof_remove_volumes(const struct host_facts *facts, const struct words *paths);
 
+/* Removes the volumes that a plan has created. They alone have its tag. */
+struct commands proof_remove_new_volumes(const char *tag);
+
+/* Refuses to delete a volume with which LVM would delete a snapshot. `name` is for the message. */
+enum exit_code proof_check_no_snapshot(
+	const struct host_facts *facts, const struct host_volume *volume, const char *name);
+
 /*
- * The same for files, with a list for each of the VM's hosts. It queries the hosts, and the files
- * of one that does not answer cannot be removed.
+ * Commands that remove files unless they were replaced, with a list for each of the VM's hosts. It
+ * queries the hosts, and the files of one that does not answer cannot be removed.
  */
 void proof_remove_files(
 	struct guest_steps *ret, const struct guest *guest, const struct words paths[PLAN_HOSTS]);

@@ -5,20 +5,35 @@
  */
 #include "storage/vm_snapshot.h"
 
+#include <errno.h>
+#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <unistd.h>
 
+#include "base/cleanup.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cib/constraint_lookup.h"
 #include "cli/arena.h"
+#include "cli/words.h"
+#include "drbd/device_writer.h"
 #include "guest/drbd/drbd_config.h"
+#include "guest/guest.h"
 #include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
+#include "guest/guest_steps.h"
 #include "guest/hypervisor.h"
+#include "remote/host_facts.h"
+#include "remote/plan.h"
+#include "remote/shell.h"
+#include "storage/disk_copy.h"
+#include "storage/disk_openers.h"
 #include "storage/guest_users.h"
 #include "storage/replica_proof.h"
+#include "storage/storage_proof.h"
 
 #define BACKUP_HINT "relevo backup and relevo restore work there"
 
@@ -42,14 +57,11 @@ enum exit_code vm_snapshot_check_guest(const struct guest *guest)
 
 static const char *find_backing(const struct guest *guest, int host, const xmlNode *volume)
 {
-	for (int i = 0; i < guest->replicas; i++) {
-		const struct drbd_replica *replica = &guest->replica[i];
-
+	guest_each_replica (replica, guest)
 		if (replica->host == &guest->facts[host] &&
 			strcmp(replica->mirror, drbd_volume_resource(volume)) == 0 &&
 			replica->number == atoi(xml_get(volume, "vnr")))
 			return replica->backing;
-	}
 	return "";
 }
 
@@ -75,9 +87,9 @@ enum exit_code vm_snapshot_find_parts(const struct guest *guest, struct snapshot
 	if (guest_check_disk_users(guest, NULL, DISKS_OVERWRITTEN) != EXIT_OK)
 		return EXIT_REFUSED;
 	ret->count = 0;
-	for (int i = 0; i < guest->disks; i++)
-		if (!guest->disk[i].read_only && !guest->disk[i].own)
-			add_part(guest, ret, guest->disk[i].name, guest->disk[i].path);
+	guest_each_disk (disk, guest)
+		if (!disk->read_only && !disk->own)
+			add_part(guest, ret, disk->name, disk->path);
 	if (!ret->count)
 		return cli_error(0, NULL, "'%s' has no writable disk", guest->name);
 	if (*store)
@@ -134,7 +146,12 @@ static const char *find_source(
 		       : NULL;
 }
 
-enum exit_code vm_snapshot_find_sources(const struct guest *guest, int host,
+struct rollback_proof {
+	const struct guest *guest;
+	const struct snapshot_parts *parts;
+};
+
+static enum exit_code find_sources(const struct guest *guest, int host,
 	struct snapshot_record record, struct snapshot_parts *parts)
 {
 	int count = 0;
@@ -153,6 +170,135 @@ enum exit_code vm_snapshot_find_sources(const struct guest *guest, int host,
 	return cli_error(0, "try its other host",
 		"this host has only %d of the %d volumes of the snapshot of '%s'", count,
 		record.volumes, guest->name);
+}
+
+const struct rollback_proof *vm_snapshot_prove_rollback(const struct guest *guest, int host,
+	struct snapshot_record record, struct snapshot_parts *ret)
+{
+	struct rollback_proof *proof = arena_alloc(sizeof(*proof));
+
+	*proof = (struct rollback_proof){ guest, ret };
+	if (vm_snapshot_find_parts(guest, ret) != EXIT_OK ||
+		find_sources(guest, host, record, ret) != EXIT_OK)
+		return NULL;
+	return proof;
+}
+
+/* With `to` -1 it only reads. DRBD's internal metadata lies beyond the size of the device. */
+static enum exit_code copy_part(const struct guest *guest, const struct snapshot_part *part, int to)
+{
+	struct disk_copy copy = { .label = arena_printf("%s: %s%s", guest->name,
+					  to < 0 ? "reading the snapshot of " : "",
+					  vm_snapshot_title(part)),
+		.to = to,
+		.size = disk_device_size(part->device),
+		.compares = to >= 0 };
+	auto_close int from = open(part->source, O_RDONLY | O_CLOEXEC);
+	int r = from < 0 ? -errno : 0;
+
+	copy.from = from;
+	if (r == 0)
+		r = copy.size > 0 ? disk_copy_run(&copy) : -ENODEV;
+	if (r == 0)
+		return EXIT_OK;
+	if (from < 0 || copy.has_read_error)
+		return cli_error(-r, "try the VM's other host", "cannot read the snapshot '%s'",
+			part->source);
+	return cli_error(-r, NULL, "cannot write '%s'", part->device);
+}
+
+enum exit_code vm_snapshot_read(const struct rollback_proof *proof)
+{
+	enum exit_code code = EXIT_OK;
+
+	for (int i = 0; i < proof->parts->count && code == EXIT_OK; i++)
+		code = copy_part(proof->guest, &proof->parts->each[i], -1);
+	return code;
+}
+
+/* O_EXCL fails for a mounted device, but QEMU and Xen do not open theirs exclusively. */
+static int open_device(const char *device)
+{
+	const char *user = disk_find_opener(device);
+	int fd;
+
+	if (user) {
+		cli_error(0, NULL, "cannot write '%s': %s uses it", device, user);
+		return -1;
+	}
+	device_writer_claim(device);
+	fd = open(device, O_RDWR | O_EXCL | O_CLOEXEC);
+	if (fd < 0)
+		cli_error(errno, NULL, "cannot write '%s'", device);
+	return fd;
+}
+
+enum exit_code vm_snapshot_roll_back(
+	const struct rollback_proof *proof, enum exit_code (*begin)(void *data), void *data)
+{
+	const struct snapshot_parts *parts = proof->parts;
+	int fds[ARRAY_SIZE(parts->each)], count = 0;
+	enum exit_code code;
+
+	for (; count < parts->count; count++) {
+		fds[count] = open_device(parts->each[count].device);
+		if (fds[count] < 0)
+			break;
+	}
+	code = count == parts->count ? begin(data) : EXIT_REFUSED;
+	for (int i = 0; i < count; i++) {
+		if (code == EXIT_OK)
+			code = copy_part(proof->guest, &parts->each[i], fds[i]);
+		close(fds[i]);
+	}
+	return code;
+}
+
+/* Each chunk of 64 KiB needs 16 bytes of metadata, and the header and the ends need four chunks. */
+long long vm_snapshot_size(const struct host_facts *facts, const struct host_volume *origin)
+{
+	const struct host_group *group = host_find_group(facts, origin->group);
+	long long extent = group && group->extent > 0 ? group->extent : 1;
+
+	return (origin->size + origin->size / 4096 + (256 << 10) + extent - 1) / extent * extent;
+}
+
+void vm_snapshot_plan_volumes(struct plan *plan, const struct guest *guest,
+	const struct snapshot_parts *parts, long long now)
+{
+	struct guest_steps steps = { 0 };
+	struct words counted = { 0 };
+
+	for (const struct snapshot_part *part = parts->each; part < parts->each + parts->count;
+		part++) {
+		words_add(&counted, part->written);
+		for (int i = 0; i < guest->count; i++)
+			shell_add(&steps.run[i], "relevo_create_vm_snapshot %s %s %s %lld",
+				guest->uuid, part->origin[i]->path,
+				basename(vm_snapshot_volume(part->origin[i], now)),
+				vm_snapshot_size(&guest->facts[i], part->origin[i]));
+	}
+	plan_add_step(plan, guest->all, "relevo_note_writes %s %p", guest->uuid, &counted)->title =
+		"checking the disks";
+	guest_plan_steps(plan, guest, &steps, "creating the LVM snapshots", false);
+	plan_add_step(plan, guest->all, "relevo_check_no_writes %s %p", guest->uuid, &counted)
+		->title = "checking that they are of one instant";
+}
+
+/* While a disk is incomplete, the snapshot may be the only good copy, and a new one would be bad.
+ */
+struct commands vm_snapshot_prove_deletion(struct plan *plan, const struct guest *guest)
+{
+	struct commands checks = shell_command("relevo_check_cib_lacks %s %s",
+		arena_printf("//rsc_location[@rsc='%s'][starts-with(@id,'" CONSTRAINT_INCOMPLETE
+			     "')]",
+			guest->id),
+		"a restore or a rollback has not finished (relevo status shows how to finish it)");
+
+	plan_add_check(plan, guest->self, "the snapshot cannot be changed", checks)->needs_locks =
+		true;
+	proof_require_same_guest(plan, guest);
+	return shell_command("relevo_delete_vm_snapshot %s " SNAPSHOT_DIRECTORY, guest->uuid);
 }
 
 const char *vm_snapshot_title(const struct snapshot_part *part)

@@ -12,6 +12,9 @@
 #include "cli/message.h"
 #include "cluster/data_records.h"
 #include "guest/guest.h"
+#include "remote/host_facts.h"
+#include "remote/plan.h"
+#include "remote/shell.h"
 
 #define SNAPSHOT_DIRECTORY "/var/lib/relevo-snapshots"
 
@@ -21,7 +24,7 @@ struct snapshot_part {
 	const char *device;
 	const char *mirror;  /* its DRBD resource, or NULL */
 	const char *written; /* the DRBD resource or else the device, whose writes are counted */
-	const char *source;  /* this host's snapshot volume, once vm_snapshot_find_sources() has
+	const char *source;  /* this host's snapshot volume, once vm_snapshot_prove_rollback() has
 				proven it */
 	const struct host_volume *origin[PLAN_HOSTS]; /* NULL where it is not on LVM */
 };
@@ -40,12 +43,32 @@ enum exit_code vm_snapshot_find_parts(const struct guest *guest, struct snapshot
 /* Refuses a part whose storage cannot have a snapshot now, or whose replicas are not equal. */
 enum exit_code vm_snapshot_check_part(const struct guest *guest, const struct snapshot_part *part);
 
-/*
- * For a rollback: sets the `source` of each part that is in the snapshot on the VM's host number
- * `host`. Refuses if that snapshot is incomplete, or may have a damaged replica's data.
+/* The bytes that a snapshot of a volume needs so that it cannot overflow. */
+long long vm_snapshot_size(const struct host_facts *facts, const struct host_volume *origin);
+
+/* Adds the steps that create the LVM snapshots, and check that nothing was written meanwhile. */
+void vm_snapshot_plan_volumes(struct plan *plan, const struct guest *guest,
+	const struct snapshot_parts *parts, long long now);
+
+/* Adds the checks that the VM's snapshot may be deleted, and returns the command that deletes it.
  */
-enum exit_code vm_snapshot_find_sources(const struct guest *guest, int host,
-	struct snapshot_record record, struct snapshot_parts *parts);
+struct commands vm_snapshot_prove_deletion(struct plan *plan, const struct guest *guest);
+
+/*
+ * Lists the VM's parts, and sets the `source` of each part that is in the snapshot on the VM's host
+ * number `host`. The caller removes the other parts from the list. Returns NULL after a refusal:
+ * another VM uses a disk, or the snapshot is incomplete or may have a damaged replica's data.
+ */
+const struct rollback_proof *vm_snapshot_prove_rollback(const struct guest *guest, int host,
+	struct snapshot_record record, struct snapshot_parts *ret);
+
+/* Reads the snapshot to its end. */
+enum exit_code vm_snapshot_read(const struct rollback_proof *proof);
+
+/* Opens all devices, which nothing else may have open. Then it calls `begin`, and overwrites them.
+ */
+enum exit_code vm_snapshot_roll_back(
+	const struct rollback_proof *proof, enum exit_code (*begin)(void *data), void *data);
 
 /* "disk vda" or "firmware store" */
 const char *vm_snapshot_title(const struct snapshot_part *part);

@@ -177,7 +177,6 @@ static enum exit_code run_console(char *const operands[], const struct deadline 
 
 	if (code == EXIT_OK)
 		code = open_console(&guest, deadline);
-	guest_free(&guest);
 	return code;
 }
 

@@ -45,7 +45,6 @@
 #include "remote/reply.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
-#include "remote/volume.h"
 #include "storage/guest_users.h"
 #include "storage/storage.h"
 #include "storage/storage_proof.h"
@@ -65,11 +64,6 @@ static const struct param rows[] = {
 	PLAN_OPTIONS,
 	{ .more = common_options },
 };
-
-static bool is_volume_kept(const struct guest *guest, int host, const struct host_volume *volume)
-{
-	return guest_keeps_volume(guest, options.keep, host, volume);
-}
 
 /* True if the resource has a fail count, which would outlive the resource. */
 static bool has_fail_count(const xmlNode *node, const char *id)
@@ -142,12 +136,6 @@ static void plan_stop(struct plan *plan, const struct guest *guest)
 	shell_add(&step->run, "relevo_check_stopped %s", guest->id);
 }
 
-/* True for an image on a host that belongs to the VM and is not kept. */
-static bool is_image_removed(const struct guest *guest, int host, const struct guest_disk *disk)
-{
-	return !options.keep && guest_owns_image(guest, host, disk);
-}
-
 /* The firmware store if it is a file of the VM, or NULL. An unfinished VM has no resource yet. */
 static const char *find_store_file(const struct guest *guest)
 {
@@ -156,10 +144,10 @@ static const char *find_store_file(const struct guest *guest)
 	struct domain_firmware firmware;
 
 	if (!guest->primitive && guest_is_unfinished(guest) && guest->disks &&
-		guest->disk->place == GUEST_IN_FILE &&
+		storage_has_files(guest->disk) &&
 		guest_read_firmware(xmlDocGetRootElement(guest->xml), &firmware))
 		return guest_firmware_file(guest->domain, guest->disk->path);
-	return strncmp(path, "/dev/", 5) != 0 && guest_owns_file(guest, path) ? path : NULL;
+	return !storage_is_device(path) && guest_owns_file(guest, path) ? path : NULL;
 }
 
 /* False if another VM refers to the path or UUID too, as a copied definition does. */
@@ -176,7 +164,7 @@ static bool is_exclusive(const struct guest *guest, const char *value)
 /* The files besides its disks to which the VM writes by its definition: logs, firmware store. */
 static struct words list_files(const struct guest *guest)
 {
-	const xmlNode *root = guest->xml ? xmlDocGetRootElement(guest->xml) : NULL;
+	const xmlNode *root = xmlDocGetRootElement(guest->xml);
 	const char *store = options.keep ? NULL : find_store_file(guest);
 	struct words files = { 0 };
 
@@ -196,8 +184,7 @@ static struct words list_files(const struct guest *guest)
 /* The file of the VM's UEFI variables unless another VM needs it, or NULL. */
 static const char *find_variables(const struct guest *guest)
 {
-	const char *path =
-		guest->xml ? guest_variables_file(xmlDocGetRootElement(guest->xml)) : NULL;
+	const char *path = guest_variables_file(xmlDocGetRootElement(guest->xml));
 
 	return path && !guest_has_original(guest) && is_exclusive(guest, path) ? path : NULL;
 }
@@ -209,10 +196,8 @@ static const char *find_variables(const struct guest *guest)
  */
 static bool must_undefine(const struct guest *guest, int host)
 {
-	size_t size;
-
-	reply_part(guest->reply[host], "file", &size);
-	return size && guest_is_defined(guest, host) && !guest_is_unfinished(guest) &&
+	return *reply_text(guest->reply[host], "file") && guest_is_defined(guest, host) &&
+	       !guest_is_unfinished(guest) &&
 	       guest_identify_domain(guest, host) == GUEST_OWN_DOMAIN;
 }
 
@@ -373,33 +358,12 @@ static void plan_locks(struct plan *plan, const struct guest *guest)
 		->no_rollback = true;
 }
 
-/* LVM removes a volume's snapshots with it, and a snapshot may be someone's backup. */
-static enum exit_code check_snapshots(const struct guest *guest, int host)
-{
-	const struct host_facts *facts = &guest->facts[host];
-
-	for (int i = 0; i < facts->volumes; i++) {
-		const struct host_volume *volume = &facts->volume[i];
-		const struct host_volume *snapshot = host_find_snapshot(facts, volume);
-
-		if (snapshot && guest_has_volume(guest, host, volume) &&
-			(!is_volume_kept(guest, host, volume) ||
-				strstr(snapshot->tags, SNAPSHOT_TAG)))
-			return cli_error(0, host_snapshot_hint(snapshot),
-				"'%s' stays: '%s' on '%s' would be lost, because it is a snapshot of its disk",
-				guest->name, snapshot->path, facts->host);
-	}
-	return EXIT_OK;
-}
-
 /* An interrupted run may have deleted the xl file already. */
 static enum exit_code check_definition(const struct guest *guest)
 {
 	for (int i = 0; i < guest->count && !guest->xml && !options.keep; i++) {
-		size_t size;
-
-		reply_part(guest->reply[i], "file", &size);
-		if (size && guest_has_xl_file(guest, guest->primitive))
+		if (*reply_text(guest->reply[i], "file") &&
+			guest_has_xl_file(guest, guest->primitive))
 			return cli_error(0,
 				"use --keep-disk, then delete its disks and its xl file by hand",
 				"'%s' stays: relevo cannot tell all of its disks from the xl file '%s'",
@@ -411,9 +375,7 @@ static enum exit_code check_definition(const struct guest *guest)
 /* True if libvirt runs the VM on a host although the CIB has no resource for it. */
 static bool runs_outside_cluster(const struct guest *guest, int host)
 {
-	size_t size;
-	const char *text = reply_part(guest->reply[host], "running", &size);
-	const char *end = size ? memchr(text, '>', size) : NULL;
+	const char *text = reply_text(guest->reply[host], "running"), *end = strchr(text, '>');
 
 	return end && !guest->primitive && !guest_is_unfinished(guest) &&
 	       memmem(text, (size_t)(end - text), " id='", 5);
@@ -422,8 +384,8 @@ static bool runs_outside_cluster(const struct guest *guest, int host)
 static bool has_any_part(const struct guest *guest)
 {
 	for (int i = 0; i < guest->count; i++)
-		for (int j = 0; j < guest->facts[i].volumes; j++)
-			if (guest_has_volume(guest, i, &guest->facts[i].volume[j]))
+		guest_each_volume (volume, &guest->facts[i])
+			if (guest_has_volume(guest, i, volume))
 				return true;
 	return guest->primitive || guest->xml || guest->replicas;
 }
@@ -442,8 +404,6 @@ static enum exit_code check_removal(const struct guest *guest)
 			return cli_error(0, "virsh shutdown stops it",
 				"'%s' stays: it runs on '%s', outside of the cluster", guest->name,
 				guest->hosts[i]);
-		if (check_snapshots(guest, i) != EXIT_OK)
-			return EXIT_REFUSED;
 	}
 	if (!has_any_part(guest))
 		return cli_error(
@@ -456,70 +416,45 @@ static const char *describe_volumes(const struct guest *guest, int host)
 {
 	const struct host_facts *facts = &guest->facts[host];
 	const char *line = "";
-	char size[24];
 
-	for (int i = 0; i < facts->volumes; i++) {
-		const struct host_volume *volume = &facts->volume[i];
-
+	guest_each_volume (volume, facts)
 		if (guest_has_volume(guest, host, volume))
 			line = arena_printf("%s%s%s (%s%s)", line, *line ? ", " : "", volume->path,
-				format_bytes(size, volume->size),
-				is_volume_kept(guest, host, volume) ? ", which stays" : "");
-	}
+				format_size(volume->size),
+				guest_keeps_volume(guest, options.keep, host, volume)
+					? ", which stays"
+					: "");
 	return line;
 }
 
 /* The volume that existed before `relevo add --adopt`, or NULL. */
 static const char *find_adopted_volume(const struct guest *guest, const char **ret_host)
 {
-	for (int i = 0; i < guest->count; i++)
-		for (int j = 0; j < guest->facts[i].volumes; j++)
-			if (guest_has_tag(guest, &guest->facts[i].volume[j], GUEST_TAG_ADOPTED)) {
-				*ret_host = guest->hosts[i];
-				return guest->facts[i].volume[j].path;
-			}
+	for (int i = 0; i < guest->count; i++) {
+		const struct host_volume *volume = guest_find_tagged(guest, i, GUEST_TAG_ADOPTED);
+
+		*ret_host = guest->hosts[i];
+		if (volume)
+			return volume->path;
+	}
 	return NULL;
-}
-
-/* True if the path is that of a volume in one of the hosts' groups, even if there is none. */
-static bool is_volume_path(const struct guest *guest, const char *path)
-{
-	struct volume_id volume;
-
-	if (!volume_parse(path, &volume))
-		return false;
-	for (int i = 0; i < guest->count; i++)
-		if (host_find_group(&guest->facts[i], volume.group))
-			return true;
-	return false;
 }
 
 /* Lists the VM's files on a host, and the media that stay. */
 static const char *describe_files(const struct guest *guest, int host)
 {
 	const char *list = guest->file, *kept = "";
-	char size[24];
 
 	if (keeps_file(guest))
 		list = arena_printf("its xl configuration %s stays", guest->file);
-	for (int i = 0; i < guest->disks; i++) {
-		const struct guest_disk *disk = &guest->disk[i];
+	guest_each_disk (disk, guest) {
 		long long bytes = guest_disk_size(guest, disk);
 
-		if (is_image_removed(guest, host, disk))
+		if (!options.keep && guest_owns_image(guest, host, disk))
 			list = arena_printf(bytes ? "%s, %s (%s)" : "%s, %s", list, disk->path,
-				format_bytes(size, bytes));
-		else if (disk->place == GUEST_IN_FILE)
-			kept = arena_printf("%s; %s stays", kept, disk->path);
-		else if (disk->place == GUEST_ELSEWHERE && is_volume_path(guest, disk->path))
-			kept = arena_printf("%s; %s is gone already", kept, disk->path);
-		else if (disk->place == GUEST_ELSEWHERE && *disk->path)
-			kept = arena_printf(
-				"%s; %s stays, because it is not a volume", kept, disk->path);
-		else if (disk->place == GUEST_ELSEWHERE && !disk->read_only)
-			kept = arena_printf(
-				"%s; its disk %s stays, because it is in a libvirt pool or on the network",
-				kept, disk->name);
+				format_size(bytes));
+		else if (storage_describe_left(guest, disk))
+			kept = arena_printf("%s; %s", kept, storage_describe_left(guest, disk));
 	}
 	return arena_printf("%s%s", list, kept);
 }
@@ -529,8 +464,7 @@ static void describe_kept_firmware(const struct guest *guest)
 {
 	struct domain_firmware firmware = read_firmware(guest);
 	const char *store = find_store_file(guest);
-	const char *variables =
-		guest->xml ? guest_variables_file(xmlDocGetRootElement(guest->xml)) : NULL;
+	const char *variables = guest_variables_file(xmlDocGetRootElement(guest->xml));
 
 	if (*firmware.tpm)
 		printf("Its TPM state stays in %s.\n", firmware.tpm);
@@ -544,7 +478,7 @@ static void describe_kept_firmware(const struct guest *guest)
 static void describe_plan(const struct guest *guest)
 {
 	const char *lines[PLAN_HOSTS] = { NULL }, *files[PLAN_HOSTS] = { NULL };
-	const char *host, *adopted = find_adopted_volume(guest, &host);
+	const char *host = NULL, *adopted = find_adopted_volume(guest, &host);
 
 	printf("%s %s%s. This removes it permanently%s.\n", guest->name,
 		*guest->on ? "runs on " : "does not run", guest->on,
@@ -654,7 +588,6 @@ static enum exit_code read_and_remove_guest(const char *name, const struct deadl
 		code = drbd_check_not_moving(&guest);
 	if (code == EXIT_OK)
 		code = remove_guest(&plan, &guest);
-	guest_free(&guest);
 	return code;
 }
 

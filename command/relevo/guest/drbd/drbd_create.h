@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Creates a DRBD resource on two hosts. */
+/* Finds the volumes and numbers for a new DRBD resource on two hosts. storage/drbd_new.h creates
+ * it. */
 #ifndef RELEVO_DRBD_CREATE_H
 #define RELEVO_DRBD_CREATE_H
 
@@ -9,8 +10,6 @@
 #include "guest/drbd/new_drbd.h"
 #include "guest/guest.h"
 #include "remote/host_facts.h"
-#include "remote/plan.h"
-#include "remote/shell.h"
 
 /*
  * Fills in the remaining fields. Refuses a name that either host already uses, and a volume group
@@ -19,16 +18,12 @@
  */
 enum exit_code drbd_allocate(struct new_drbd *mirror, const struct guest *guest);
 
-/*
- * Plans the volumes, the configuration file and the connection, and checks that drbdadm accepts the
- * file. New volumes are filled with zeroes, so the replicas are equal without a resync. The volumes
- * keep their LVM tag until drbd_plan_finish().
- */
-void drbd_plan_create(struct plan *plan, const struct guest *guest, const struct new_drbd *mirror);
-void drbd_plan_finish(struct plan *plan, const struct guest *guest, const struct new_drbd *mirror);
+/* The bytes of its metadata volume. */
+long long drbd_metadata_size(const struct new_drbd *mirror);
 
-/* The hosts that get the resource, including the tiebreaker: "a b c". */
-const char *drbd_all_hosts(const struct guest *guest, const struct new_drbd *mirror);
+/* True for a volume, or NULL, that an interrupted run has left behind. */
+bool drbd_is_leftover(
+	const struct new_drbd *mirror, const struct guest *guest, const struct host_volume *volume);
 
 /*
  * Refuses two volume groups whose disks differ in their sector size. DRBD 8.4 presents the size of
@@ -41,7 +36,7 @@ enum exit_code drbd_check_sectors(const struct host_facts *host, const char *gro
 bool drbd_is_minor_taken(const struct host_facts *facts, const char *resource, int minor);
 bool drbd_is_port_taken(const struct host_facts *facts, const char *resource, int port);
 
-/* Commands that remove whatever exists of an unfinished resource, and of those before it. */
-struct commands drbd_remove_unfinished(const struct guest *guest, const struct new_drbd *mirror);
+/* The hosts that get the resource, including the tiebreaker: "a b c". */
+const char *drbd_all_hosts(const struct guest *guest, const struct new_drbd *mirror);
 
 #endif

@@ -13,6 +13,7 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "cli/xml_edit.h"
 #include "guest/drbd/drbd_config.h"
 #include "guest/guest.h"
 #include "guest/guest_parts.h"
@@ -54,10 +55,9 @@ struct commands drbd_replace_peer(
 		host && xml_is(peer, "name", DRBD_VACANT_HOST) ? "keep-secret" : "new-secret";
 	const char *file = drbd_config_file(peer->parent, NULL),
 		   *lines = format_range(peer->parent);
-	char old[256];
+	const char *old = xml_text(endpoint);
 	struct commands commands;
 
-	xml_copy_text(old, sizeof(old), endpoint);
 	if (!host) {
 		host = DRBD_VACANT_HOST;
 		address = strchr(old, ':') ? "::1" : "127.0.0.1";
@@ -152,8 +152,7 @@ int drbd_resource_lines(
 
 enum exit_code drbd_check_removable(const struct guest *guest, const char *resource)
 {
-	for (int i = 0; i < guest->replicas; i++) {
-		const struct drbd_replica *replica = &guest->replica[i];
+	guest_each_replica (replica, guest) {
 		struct drbd_lines lines;
 		int r = strcmp(replica->mirror, resource) == 0
 				? drbd_resource_lines(guest, replica, &lines)

@@ -69,6 +69,15 @@ relevo_check_need() (
 	filter) relevo_ask_libvirt relevo_check_filter "$2" "$3" ;;
 	secret) relevo_ask_libvirt relevo_check_secret "$2" "$3" ;;
 	program) relevo_check_program "$2" "$3" ;;
+	device) relevo_check_device_path "$3" "$2" ;;
+	switch) relevo_check_open_vswitch "$3" ;;
+	vlan) relevo_check_vlan "$2" "$3" ;;
+	label) relevo_check_security_model "$2" "$3" ;;
+	cpu) relevo_check_cpu_number "$3" "$2" ;;
+	pages) relevo_check_huge_pages ;;
+	grub) relevo_xen_check_grub "$3" ;;
+	pygrub) relevo_xen_check_pygrub ;;
+	qemu) relevo_xen_check_qemu ;;
 	uefi) relevo_check_uefi "$2" ;;
 	*) relevo_unchecked "unknown need '$1'" ;;
 	esac

@@ -137,10 +137,12 @@ relevo_xl_definitions() (
 	done
 )
 
-# FILE NAME: succeeds if the xl file gives its VM this name.
-relevo_xl_has_name() (
-	name=$(sed -n "s/^[[:space:]]*name[[:space:]]*=[[:space:]]*[\"']\([^\"']*\)[\"'].*/\1/p" "$1" 2>/dev/null | tail -n 1)
-	[ "$name" = "$2" ]
+# FILE NAME PATH: prints a text file that mentions NAME, as a part with PATH. The command reads which VM it describes.
+relevo_xl_candidate() (
+	[ -f "$1" ] && grep -qIF -e "$2" "$1" || exit 0
+	relevo_part candidate "$3"
+	cat "$1"
+	echo
 )
 
 # URI NAME: prints the xl files that may describe the VM, or nothing if libvirt has its definition.
@@ -148,13 +150,13 @@ relevo_xl_find() (
 	names=$(virsh -c "$1" list --all --persistent --name)
 	! printf '%s\n' "$names" | grep -qxF "$2" || exit 0
 	if [ -f "/etc/xen/$2.cfg" ]; then
-		echo "/etc/xen/$2.cfg"
+		relevo_part certain "/etc/xen/$2.cfg"
 		exit
 	fi
 	auto=$(relevo_xl_directory XENDOMAINS_AUTO /etc/xen/auto)
 	for file in /etc/xen/* "$auto"/* "$auto.disabled"/*; do
-		if [ -f "$file" ] && relevo_xl_has_name "$file" "$2"; then realpath "$file"; fi
-	done | sort -u
+		[ ! -f "$file" ] || relevo_xl_candidate "$file" "$2" "$(realpath "$file")"
+	done
 )
 
 # NAME: fails, unlike xl domid, if Xen does not answer.
@@ -164,7 +166,7 @@ relevo_xl_state() (
 		END { print runs ? "running" : "off" }'
 )
 
-# FILE NAME: a VM of xl that is about to be taken over.
+# FILE NAME: a VM of xl that is about to be taken over. The files in the reply are entries of xendomains.
 relevo_xl_facts() (
 	relevo_part state
 	relevo_xl_state "$2"
@@ -173,10 +175,9 @@ relevo_xl_facts() (
 	printf '%s\n' "$disks" | awk -F '\t' -v name="$2" '$1 == name { print $2 }'
 	relevo_part saved
 	ls -d "$(relevo_xl_directory XENDOMAINS_SAVE /var/lib/xen/save)/$2" 2>/dev/null || :
-	relevo_part autostart
 	for entry in "$(relevo_xl_directory XENDOMAINS_AUTO /etc/xen/auto)"/*; do
 		# shellcheck disable=SC3013 # dash, bash and busybox have -ef
-		if [ "$entry" -ef "$1" ] || relevo_xl_has_name "$entry" "$2"; then echo "$entry"; fi
+		if [ "$entry" -ef "$1" ]; then relevo_part certain "$entry"; else relevo_xl_candidate "$entry" "$2" "$entry"; fi
 	done
 	for key in bridge script; do
 		relevo_part "$key"

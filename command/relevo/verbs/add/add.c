@@ -8,7 +8,6 @@
 #include <libxml/tree.h>
 #include <stdbool.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -306,7 +305,6 @@ static enum exit_code check_guest_name(const char *name)
 static enum exit_code choose_disk_size(const struct add *add)
 {
 	long long size = add->disk->source.size;
-	char one[24], other[24];
 
 	if (!add_options.size)
 		add_options.size = size;
@@ -315,7 +313,7 @@ static enum exit_code choose_disk_size(const struct add *add)
 	if (add_is_import())
 		return cli_error(0, "leave --size out", "the disk of '%s' is larger", add->name);
 	return cli_error(0, "a larger --size", "the disk of the image has %s, and --size is %s",
-		format_bytes(one, size), format_bytes(other, add_options.size));
+		format_size(size), format_size(add_options.size));
 }
 
 static enum exit_code check_options(struct add *add)
@@ -578,11 +576,10 @@ static void describe_memory(const struct add *add)
 {
 	const struct host_facts *home =
 		&add->guest.facts[guest_host_number(&add->guest, add->home)];
-	char size[24];
 
 	if (home->free_memory < add->memory && !add->was_running)
 		printf("'%s' has only %s of memory free now: %s.\n", add->home,
-			format_bytes(size, home->free_memory),
+			format_size(home->free_memory),
 			home->is_xen ? "Xen may refuse to start this guest"
 				     : "its kernel may kill another guest for this one");
 	for (int i = 0; i < add->capacity.count; i++)
@@ -592,11 +589,9 @@ static void describe_memory(const struct add *add)
 /* True without KVM, as on a host whose firmware has hardware virtualization disabled. */
 static bool is_emulated(const struct add *add)
 {
-	xmlDoc *file = xml_read_bare(add->definition, strlen(add->definition));
-	bool emulated = file && xml_is(xmlDocGetRootElement(file), "type", "qemu");
+	xmlDoc *file = arena_own_xml(xml_read_bare(add->definition, strlen(add->definition)));
 
-	xmlFreeDoc(file);
-	return emulated;
+	return xml_is(xmlDocGetRootElement(file), "type", "qemu");
 }
 
 /* The old disks that are copied, and do not become replicas themselves. */
@@ -622,11 +617,10 @@ static void describe_plan(const struct add *add)
 	const struct guest *guest = &add->guest;
 	const char *hosts = guest->count > 2 ? "all" : words_join(words_split(guest->all), ", ");
 	int width = strlen(hosts) < 7 ? 7 : (int)strlen(hosts);
-	char size[24];
 
 	add_describe_disks(add, width);
 	printf("  %-*s  %s: %s of memory, %ld CPU%s%s%s\n", width, hosts, guest->file,
-		format_bytes(size, add->memory), add->vcpus, add->vcpus == 1 ? "" : "s",
+		format_size(add->memory), add->vcpus, add->vcpus == 1 ? "" : "s",
 		add_options.like ? ", otherwise like " : "",
 		add_options.like ? add_options.like : "");
 	printf("  %-*s  %s%s%s%s\n", width, "cluster", add->name,
@@ -807,8 +801,6 @@ static enum exit_code run_add(char *const operands[], const struct deadline *dea
 	}
 	if (code == EXIT_OK)
 		code = services_follow_new_vm(add.guest.id, &add_options.address);
-	free(add.source_xml);
-	guest_free(&add.guest);
 	return code;
 }
 

@@ -98,9 +98,9 @@ bool add_is_in_use(const struct add *add, const char *identifier)
 		const struct host_facts *facts = &add->guest.facts[i];
 
 		/* A shared volume has the UUID of its VM, which may be in another zone. */
-		for (int j = 0; j < facts->volumes; j++)
-			if (strcasestr(facts->volume[j].tags, identifier) &&
-				!guest_has_tag(&add->guest, &facts->volume[j], ""))
+		guest_each_volume (volume, facts)
+			if (strcasestr(volume->tags, identifier) &&
+				!guest_has_tag(&add->guest, volume, ""))
 				return true;
 	}
 	for (int i = 0; i < others.count; i++)

@@ -93,7 +93,7 @@ struct add {
 	const char *cib_xpath;  /* matches all of these entries */
 
 	/* Of an imported VM: its definition or its package, and its previous state. */
-	char *source_xml;
+	const char *source_xml;
 	const struct ovf *ovf;
 	struct packaged_cd cd[OVF_CDS];
 	struct xl_source xl;

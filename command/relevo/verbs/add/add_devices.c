@@ -4,7 +4,6 @@
 
 #include <libxml/tree.h>
 #include <limits.h>
-#include <string.h>
 
 #include "base/xml.h"
 #include "cli/arena.h"
@@ -22,13 +21,6 @@ bool add_is_disk(const xmlNode *element)
 {
 	return xml_named(element, "disk") && !xml_is(element, "device", "cdrom") &&
 	       !xml_is(element, "device", "floppy");
-}
-
-const char *add_disk_format(const char *type)
-{
-	if (strcmp(type, "vhd") == 0)
-		return "vpc";
-	return *type ? arena_printf("%s", type) : "raw";
 }
 
 /* What ties a disk to its host or to other VMs, or NULL. */

@@ -21,7 +21,4 @@ enum exit_code add_take_devices(struct add *add, const xmlNode *domain,
 	enum exit_code (*read_disk)(
 		struct add *add, const xmlNode *element, struct disk_source *ret));
 
-/* qemu-img's name for the type of a <driver>, which may be empty. */
-const char *add_disk_format(const char *type);
-
 #endif

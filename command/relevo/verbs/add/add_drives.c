@@ -8,7 +8,7 @@
 #include "base/xml.h"
 #include "cli/arena.h"
 #include "cli/xml_edit.h"
-#include "storage/storage_drbd.h"
+#include "storage/storage.h"
 #include "verbs/add/add_seed.h"
 
 #define IDE_DRIVES 4
@@ -45,7 +45,7 @@ static const char *find_free_target(const xmlNode *devices, const char *prefix, 
 static xmlNode *write_drive(
 	xmlNode *devices, const char *path, const char *name, const char *bus, bool is_cdrom)
 {
-	bool file = strncmp(path, "/dev/", 5) != 0;
+	bool file = !storage_is_device(path);
 	xmlNode *disk = xml_add(devices, "disk", "type", file ? "file" : "block", "device",
 		is_cdrom ? "cdrom" : "disk", NULL);
 
@@ -69,7 +69,7 @@ static bool wants_io_uring(const struct add *add)
 	for (int i = 0; i < add->guest.count; i++)
 		if (!add->guest.facts[i].has_io_uring)
 			return false;
-	return add->storage.kind == &storage_drbd;
+	return add->storage.kind->wants_io_uring;
 }
 
 void add_write_boot_order(xmlNode *domain)

@@ -277,7 +277,7 @@ static bool separate_device(struct add *add, xmlNode *device)
 /* guest_xml_write() has unplugged all cards. Those that the model has unplugged stay so. */
 static void restore_links(xmlNode *devices, const char *model, size_t size)
 {
-	xmlDoc *document = xml_read_bare(model, size);
+	xmlDoc *document = arena_own_xml(xml_read_bare(model, size));
 	xmlNode *nic = xml_child(devices, "interface");
 
 	xml_each (old, xml_child(xmlDocGetRootElement(document), "devices"), "interface") {
@@ -285,7 +285,6 @@ static void restore_links(xmlNode *devices, const char *model, size_t size)
 			xml_remove_all(nic, "link");
 		nic = nic ? xml_next(nic, "interface") : NULL;
 	}
-	xmlFreeDoc(document);
 }
 
 xmlDoc *add_copy_definition(struct add *add)

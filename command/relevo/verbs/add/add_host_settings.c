@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* add_host_settings: guest_check.c has the checks of bridges and boot files. */
+/* add_host_settings: guest/vm_needs.h lists what the adapted settings need of each host. */
 #include "verbs/add/add_host_settings.h"
 
-#include <ctype.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,19 +9,18 @@
 #include "base/xml.h"
 #include "cli/arena.h"
 #include "cli/xml_edit.h"
+#include "guest/guest_check.h"
 #include "guest/guest_identity.h"
 #include "guest/guest_read.h"
 #include "guest/vm_definition.h"
+#include "guest/vm_needs.h"
 #include "guest/vm_portable.h"
-#include "remote/plan.h"
 #include "remote/reply.h"
-#include "remote/shell.h"
 
 #define LOOPBACK "127.0.0.1"
 
 struct adaption {
 	struct add *add;
-	struct commands checks;
 	bool stays; /* on the host where it is, so the addresses and ports there remain right */
 };
 
@@ -85,30 +83,6 @@ static void free_screen_ports(struct add *add, xmlNode *graphics)
 	}
 }
 
-/* libvirt makes a directory for each run of a VM. */
-static bool is_generated(const char *path)
-{
-	const char *own = strstr(path, "/libvirt/qemu/");
-
-	return own && (strstr(own, "/domain-") || strncmp(own, "/libvirt/qemu/channel/", 22) == 0);
-}
-
-static void require_path(struct adaption *adaption, const xmlNode *element, const char *path)
-{
-	if (*path == '/')
-		shell_add(&adaption->checks, "relevo_check_device_path %s %s", path,
-			name_of(element));
-}
-
-/* libvirt creates a file or a socket, but not its directory. */
-static void require_directory(struct adaption *adaption, const xmlNode *element, const char *path)
-{
-	const char *slash = strrchr(path, '/');
-
-	if (slash && slash > path && !is_generated(path))
-		require_path(adaption, element, arena_printf("%.*s", (int)(slash - path), path));
-}
-
 static bool has_vnc(const xmlNode *devices)
 {
 	xml_each (graphics, devices, "graphics")
@@ -144,12 +118,9 @@ static void adapt_graphics(struct adaption *adaption, xmlNode *graphics)
 		free_screen_ports(adaption->add, graphics);
 	listen_locally(adaption, graphics, graphics, "listen");
 	for (xmlNode *listen = xml_child(graphics, "listen"); listen;
-		listen = xml_next(listen, "listen")) {
+		listen = xml_next(listen, "listen"))
 		if (!xml_is(listen, "type", "network"))
 			listen_locally(adaption, graphics, listen, "address");
-		require_directory(adaption, graphics, xml_get(listen, "socket"));
-	}
-	require_path(adaption, graphics, xml_get(xml_child(graphics, "gl"), "rendernode"));
 }
 
 static enum exit_code refuse_taken(const struct add *add, const xmlNode *device, const char *what)
@@ -170,7 +141,7 @@ static enum exit_code adapt_character_device(struct adaption *adaption, xmlNode 
 		const char *path = xml_get(source, "path"), *port = xml_get(source, "service");
 		bool is_bound = xml_is(source, "mode", "bind");
 
-		if (is_bound && xml_named(device, "channel") && is_generated(path) &&
+		if (is_bound && xml_named(device, "channel") && vm_needs_is_generated(path) &&
 			strstr(path, xml_get(xml_child(device, "target"), "name"))) {
 			xml_remove(source); /* libvirt has generated it, and does so again */
 			break;
@@ -182,21 +153,15 @@ static enum exit_code adapt_character_device(struct adaption *adaption, xmlNode 
 			return refuse_taken(adaption->add, device, arena_printf("'%s'", path));
 		if (is_bound)
 			listen_locally(adaption, device, source, "host");
-		if (is_bound || is_file || xml_is(device, "type", "pipe"))
-			require_directory(adaption, device, path);
-		else if (!xml_is(device, "type", "pty") && !xml_child(source, "reconnect"))
-			require_path(adaption, device, path);
 	}
 	if (is_taken(adaption->add, "file", log))
 		return refuse_taken(adaption->add, device, arena_printf("'%s'", log));
-	require_directory(adaption, device, log);
 	return EXIT_OK;
 }
 
 static void adapt_interface(struct adaption *adaption, xmlNode *nic)
 {
 	struct add *add = adaption->add;
-	const char *bridge = vm_reference_of(nic).bridge;
 	const char *tap = xml_get(xml_child(nic, "target"), "dev");
 
 	if (is_taken(add, "dev", tap)) {
@@ -205,22 +170,12 @@ static void adapt_interface(struct adaption *adaption, xmlNode *nic)
 			tap);
 		xml_remove_all(nic, "target");
 	}
-	if (add_is_xen(add))
-		return;
-	require_path(adaption, nic, xml_get(xml_child(nic, "script"), "path"));
-	if (!xml_is(nic, "type", "bridge"))
-		return;
-	if (xml_is(xml_child(nic, "virtualport"), "type", "openvswitch"))
-		shell_add(&adaption->checks, "relevo_check_open_vswitch %s", bridge);
-	else if (xml_child(nic, "vlan"))
-		shell_add(&adaption->checks, "relevo_check_vlan %s %s", add->guest.uri, bridge);
 }
 
 static void adapt_vsock(struct adaption *adaption, xmlNode *vsock)
 {
 	xmlNode *id = xml_child(vsock, "cid");
 
-	require_path(adaption, vsock, "/dev/vhost-vsock");
 	if (xml_is(id, "auto", "yes") || !*xml_get(id, "address") || adaption->stays)
 		return;
 	add_note(adaption->add, "its <vsock> gets a free address in place of %s",
@@ -231,8 +186,6 @@ static void adapt_vsock(struct adaption *adaption, xmlNode *vsock)
 
 static enum exit_code adapt_device(struct adaption *adaption, xmlNode *device)
 {
-	const xmlNode *source = vm_reference_of(device).source;
-
 	if (vm_is_character_device(device))
 		return adapt_character_device(adaption, device);
 	if (xml_named(device, "graphics"))
@@ -241,13 +194,6 @@ static enum exit_code adapt_device(struct adaption *adaption, xmlNode *device)
 		adapt_interface(adaption, device);
 	else if (xml_named(device, "vsock"))
 		adapt_vsock(adaption, device);
-	else if (xml_named(device, "rng"))
-		require_path(adaption, device, xml_text(xml_child(device, "backend")));
-	else if (xml_named(device, "input"))
-		require_path(adaption, device,
-			xml_get(source, *xml_get(source, "evdev") ? "evdev" : "dev"));
-	else if (xml_named(device, "memory"))
-		require_directory(adaption, device, xml_text(xml_child(source, "path")));
 	return EXIT_OK;
 }
 
@@ -265,65 +211,26 @@ static void adapt_labels(struct adaption *adaption, xmlNode *parent)
 				"its <seclabel>%s%s is dropped, so that each host uses its own security drivers",
 				*model ? " of " : "", model);
 			xml_remove(label);
-		} else if (*model && strcmp(model, "none") != 0) {
-			shell_add(&adaption->checks, "relevo_check_security_model %s %s",
-				adaption->add->guest.uri, model);
 		}
 	}
 }
 
-/* The highest number in a set such as "1-4,^3,6", or -1. An excluded number does not count. */
-static long find_highest(const char *set)
-{
-	long highest = -1;
-
-	for (const char *at = set; *at;) {
-		char *end;
-		long number = isdigit((unsigned char)*at) ? strtol(at, &end, 10) : -1;
-
-		if (number > highest && (at == set || at[-1] != '^'))
-			highest = number;
-		at = number < 0 ? at + 1 : end;
-	}
-	return highest;
-}
-
-/* The pins may be what makes the VM fast enough, so they are not dropped. */
+/* On Xen, only the facts have the CPUs of the machine. The pins may be what makes the VM fast
+ * enough, so they are not dropped. */
 static enum exit_code check_pins(struct adaption *adaption, const xmlNode *setting)
 {
 	const struct guest *guest = &adaption->add->guest;
-	long cpu = find_highest(xml_get(setting, "cpuset"));
-	long node = find_highest(xml_get(setting, "nodeset"));
+	long cpu = vm_needs_find_highest(xml_get(setting, "cpuset"));
 
-	if (cpu > 0 && !add_is_xen(adaption->add))
-		shell_add(
-			&adaption->checks, "relevo_check_cpu_number %ld %s", cpu, name_of(setting));
-	for (int i = 0; i < guest->count && add_is_xen(adaption->add); i++)
+	for (int i = 0; i < guest->count; i++)
 		if (guest->facts[i].cpus && cpu >= guest->facts[i].cpus)
 			return cli_error(0, "change or delete that cpuset in its definition",
 				"the <%s> of '%s' names CPU %ld, and '%s' has %d CPUs",
 				name_of(setting), adaption->add->name, cpu, guest->hosts[i],
 				guest->facts[i].cpus);
-	if (node > 0 && !add_is_xen(adaption->add))
-		require_path(adaption, xml_named(setting, "memory") ? setting->parent : setting,
-			arena_printf("/sys/devices/system/node/node%ld", node));
 	xml_each (part, setting, NULL)
 		if (check_pins(adaption, part) != EXIT_OK)
 			return EXIT_REFUSED;
-	return EXIT_OK;
-}
-
-static enum exit_code check_tuning(struct adaption *adaption, const xmlNode *domain)
-{
-	xml_each (setting, domain, NULL)
-		if ((xml_named(setting, "vcpu") || xml_named(setting, "cputune") ||
-			    xml_named(setting, "numatune")) &&
-			check_pins(adaption, setting) != EXIT_OK)
-			return EXIT_REFUSED;
-	xml_each (device, xml_child(domain, "blkiotune"), "device")
-		require_path(adaption, device->parent, xml_text(xml_child(device, "path")));
-	if (xml_child(xml_child(domain, "memoryBacking"), "hugepages") && !adaption->stays)
-		shell_add(&adaption->checks, "relevo_check_huge_pages");
 	return EXIT_OK;
 }
 
@@ -339,11 +246,13 @@ enum exit_code add_adapt_host_settings(struct add *add, xmlNode *domain)
 		if (adapt_device(&adaption, device) != EXIT_OK)
 			return EXIT_REFUSED;
 	adapt_labels(&adaption, domain);
-	if (check_tuning(&adaption, domain) != EXIT_OK)
-		return EXIT_REFUSED;
-	if (adaption.checks.text)
-		plan_add_check(
-			&add->plan, add->guest.all, "the VM could not start", adaption.checks);
+	xml_each (setting, domain, NULL)
+		if (add_is_xen(add) &&
+			(xml_named(setting, "vcpu") || xml_named(setting, "cputune")) &&
+			check_pins(&adaption, setting) != EXIT_OK)
+			return EXIT_REFUSED;
+	guest_check_needs(&add->plan, &add->guest, domain,
+		NEED_DEVICE | (adaption.stays ? 0 : NEED_PAGES), "the VM could not start");
 	if (add->host_list == HOST_LIST_POOL && !vm_is_portable(domain)) {
 		add->host_list = HOST_LIST_FIXED;
 		add_note(add,

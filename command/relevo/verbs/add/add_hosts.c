@@ -18,12 +18,15 @@
 #include "cli/words.h"
 #include "cluster/allow_list.h"
 #include "cluster/constraints.h"
+#include "cluster/host_lookup.h"
 #include "cluster/node_status.h"
 #include "cluster/resource_status.h"
+#include "guest/guest.h"
 #include "guest/guest_cpu.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
 #include "guest/host_list.h"
+#include "guest/hypervisor.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "storage/storage.h"
@@ -39,13 +42,10 @@ static const xmlNode *find_node(const struct guest *guest, int host)
  * candidates or on this host. */
 static const xmlNode *find_storage_model(const struct guest *guest)
 {
-	int self = guest_host_number(guest, guest->self);
-
 	cib_each_of_agent (vm, xmlDocGetRootElement(guest->cib), domain_agent) {
-		bool suits =
-			(*cib_parameter(vm, "mirrors") || *cib_parameter(vm, "volume_group")) &&
-			(allow_list_local_host(vm) != NULL) == guest_is_local(guest) &&
-			!constraints_forbid(vm, guest->hosts[self < 0 ? 0 : self]);
+		bool suits = storage_is_named_by(vm) &&
+			     (allow_list_local_host(vm) != NULL) == guest_is_local(guest) &&
+			     !constraints_forbid(vm, guest_nearest_host(guest)->host);
 
 		if (add_options.like ? xml_is(vm, "id", add_options.like) : suits)
 			return vm;
@@ -90,14 +90,6 @@ static bool is_same_site(const struct guest *guest, int one, int other)
 	return strcasecmp(cib_site(find_node(guest, one)), cib_site(find_node(guest, other))) == 0;
 }
 
-static bool has_leftovers(const struct guest *guest, int host)
-{
-	for (int i = 0; i < guest->facts[host].volumes; i++)
-		if (guest_has_tag(guest, &guest->facts[host].volume[i], ""))
-			return true;
-	return false;
-}
-
 /*
  * The peer of this host: that of an interrupted run, or the best one at another site. Only relevo
  * join can tell a VM host from a quorum node that has libvirt and the volume group too.
@@ -114,7 +106,7 @@ static int choose_peer(const struct add *add, int self)
 		if (i == self || cib_memory(find_node(guest, i)) < 0 ||
 			!words_contain(&add->storage.hosts, guest->hosts[i]))
 			continue;
-		if (has_leftovers(guest, i) ||
+		if (guest_find_tagged(guest, i, "") ||
 			(add_options.home && host_name_equal(add_options.home, guest->hosts[i])))
 			rating = LLONG_MAX;
 		if (rating > best) {
@@ -186,15 +178,12 @@ static enum exit_code check_leftovers(const struct add *add)
 	const struct guest *guest = &add->guest;
 
 	for (int i = 0; i < guest->count && add->storage.kind->is_shared; i++)
-		for (int j = 0; j < guest->facts[i].volumes; j++) {
-			const struct host_volume *volume = &guest->facts[i].volume[j];
-
+		guest_each_volume (volume, &guest->facts[i])
 			if (guest_has_tag(guest, volume, "") &&
 				strcmp(volume->group, add->storage.place) != 0)
 				return cli_error(0, arena_printf("relevo remove %s", add->name),
 					"an interrupted run has left '%s' on '%s'", volume->path,
 					guest->hosts[i]);
-		}
 	return EXIT_OK;
 }
 
@@ -222,9 +211,15 @@ enum exit_code add_choose_hosts(struct add *add, const struct deadline *deadline
 	struct guest *guest = &add->guest;
 	enum exit_code code = guest_read_new(guest, add->name, &wish, deadline);
 	struct words hosts;
+	const char *home;
 
 	if (code != EXIT_OK || guest->primitive)
 		return code;
+	home = add_options.home
+		       ? host_lookup_in_cib(xmlDocGetRootElement(guest->cib), add_options.home)
+		       : NULL;
+	if (home) /* add_choose_home() refuses any other name */
+		add_options.home = home;
 	if (add_options.pin && guest_check_pinnable(guest) != EXIT_OK)
 		return EXIT_REFUSED;
 	if (guest_is_local(guest) && guest_host_number(guest, guest->self) < 0)

@@ -7,7 +7,7 @@
 #include "cli/message.h"
 #include "verbs/add/add_context.h"
 
-/* Reads `add->guest` with the chosen hosts. The caller calls guest_free(). */
+/* Reads `add->guest` with the chosen hosts. */
 enum exit_code add_choose_hosts(struct add *add, const struct deadline *deadline);
 
 /* By --home, else the host with the ISO or the adopted VM, else the one with the most room. */

@@ -8,7 +8,6 @@
 #include <errno.h>
 #include <libxml/tree.h>
 #include <stdbool.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <sys/stat.h>
@@ -88,7 +87,7 @@ static enum exit_code read_disk(struct add *add, const xmlNode *element, struct 
 		return cli_error(0, "virsh vol-path prints the path to put into the definition",
 			"a disk of '%s' is a volume in a storage pool", add_options.import);
 	ret->name = arena_printf("%s", path);
-	ret->format = add_disk_format(format);
+	ret->format = vm_image_format(format);
 	if (find_moved(&ret->name, add_options.adopt ? NULL : PATH_HINT) != EXIT_OK ||
 		check_used_once(add, ret) != EXIT_OK || add_check_image(add, ret) != EXIT_OK)
 		return EXIT_REFUSED;
@@ -139,9 +138,7 @@ static enum exit_code read_definition(struct add *add, const xmlNode *domain)
 	const char *why;
 	enum exit_code code;
 
-	add->source_xml = strdup(xml_dump(domain, false));
-	if (!add->source_xml)
-		abort();
+	add->source_xml = xml_dump(domain, false);
 	if (domain_xml_parse(add->source_xml, strlen(add->source_xml), &identity, &why) < 0)
 		return cli_error(0, NULL, "cannot import '%s': %s", add_options.import, why);
 	code = add_check_source_type(add, domain);
@@ -151,16 +148,6 @@ static enum exit_code read_definition(struct add *add, const xmlNode *domain)
 		return code;
 	find_seed(add, domain);
 	return find_firmware_files(add);
-}
-
-static enum exit_code read_xl_file(struct add *add, const char *text, size_t size)
-{
-	xmlDoc *document = add_convert_xl(add, text, size);
-	enum exit_code code =
-		document ? read_definition(add, xmlDocGetRootElement(document)) : EXIT_REFUSED;
-
-	xmlFreeDoc(document);
-	return code;
 }
 
 /* A VMware file has the same syntax, but for the dots in its keys. */
@@ -197,9 +184,7 @@ enum exit_code add_read_import(struct add *add)
 	auto_free char *text = NULL;
 	char start[TAR_BLOCK] = "";
 	ssize_t r = file_read(path, start, sizeof(start));
-	enum exit_code code;
 	const xmlNode *root;
-	xmlDoc *document;
 	size_t size;
 
 	if (r == -EINVAL || r == -EISDIR)
@@ -215,20 +200,18 @@ enum exit_code add_read_import(struct add *add)
 	if (!text && errno == EFBIG && *start == '<')
 		return cli_error(0, "remove comments or embedded data",
 			"'%s' is larger than %d MiB", path, (int)(OVF_MAX >> 20));
-	document = text ? xml_read_bare(text, size) : NULL;
-	root = document ? xmlDocGetRootElement(document) : NULL;
-	if (add_is_xen(add) && is_xl_file(path, text, size))
-		code = read_xl_file(add, text, size);
-	else if (add_options.adopt && root)
-		code = refuse_adoption(path);
-	else if (xml_named(root, "domain"))
-		code = read_definition(add, root);
-	else if (xml_named(root, "Envelope"))
-		code = add_read_ovf(add, text, size);
-	else if (!root && text && *start == '<')
-		code = cli_error(0, "xmllint shows where", "'%s' is not well-formed XML", path);
-	else
-		code = refuse_file(path, is_xl_file(path, text, size));
-	xmlFreeDoc(document);
-	return code;
+	if (add_is_xen(add) && is_xl_file(path, text, size)) {
+		root = xmlDocGetRootElement(add_convert_xl(add, text, size));
+		return root ? read_definition(add, root) : EXIT_REFUSED;
+	}
+	root = text ? xmlDocGetRootElement(arena_own_xml(xml_read_bare(text, size))) : NULL;
+	if (add_options.adopt && root)
+		return refuse_adoption(path);
+	if (xml_named(root, "domain"))
+		return read_definition(add, root);
+	if (xml_named(root, "Envelope"))
+		return add_read_ovf(add, text, size);
+	if (!root && text && *start == '<')
+		return cli_error(0, "xmllint shows where", "'%s' is not well-formed XML", path);
+	return refuse_file(path, is_xl_file(path, text, size));
 }

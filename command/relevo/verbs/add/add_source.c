@@ -10,7 +10,6 @@
 #include <libxml/tree.h>
 #include <stdbool.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/cleanup.h"
@@ -137,7 +136,7 @@ static enum exit_code read_disk(struct add *add, const xmlNode *disk, struct dis
 	if (!add_is_xen(add) && ask_libvirt(add, disk, ret) != EXIT_OK)
 		return EXIT_REFUSED;
 	ret->name = ret->path;
-	ret->format = add_disk_format(format);
+	ret->format = vm_image_format(format);
 	image = image_source_arguments(
 		&(struct image_source){ .path = ret->path, .format = ret->format });
 	if (!image)
@@ -184,9 +183,8 @@ enum exit_code add_check_firmware_files(struct add *add)
 /* Records the definition, the disks and the firmware state of the source VM. */
 static enum exit_code parse_source(struct add *add, const char *reply)
 {
-	size_t size;
-	const char *text = reply_part(reply, "xml", &size);
-	xmlDoc *document = xml_read_bare(text, size);
+	const char *text = reply_text(reply, "xml");
+	xmlDoc *document = arena_own_xml(xml_read_bare(text, strlen(text)));
 	enum exit_code code;
 
 	if (!document)
@@ -196,8 +194,7 @@ static enum exit_code parse_source(struct add *add, const char *reply)
 		code = add_take_devices(add, xmlDocGetRootElement(document), read_disk);
 	if (code == EXIT_OK)
 		code = add_check_firmware_files(add);
-	add->source_xml = strndup(text, size);
-	xmlFreeDoc(document);
+	add->source_xml = text;
 	return code;
 }
 
@@ -222,7 +219,6 @@ enum exit_code add_read_source(struct add *add)
 	const char *state;
 	enum exit_code code;
 	char snapshot[256];
-	size_t size;
 
 	if (add_options.from && !ssh_arguments())
 		return cli_error(0, "such as qemu+ssh://kvm1/system",
@@ -230,26 +226,24 @@ enum exit_code add_read_source(struct add *add)
 	call.commands = shell_command("%s %s %s", hypervisor_of_uri(source_uri(add))->source_facts,
 		source_uri(add), add->name);
 	host_call_all(add->guest.self, &call, 1, &deadline);
-	if (call.status != 0) {
-		free(call.text);
+	arena_own(call.text);
+	if (call.status != 0)
 		return cli_error(0, add_options.adopt ? adoption_hint(add) : NULL,
 			"cannot import '%s': %s", add->name, call.why);
-	}
-	state = reply_part(call.text, "state", &size);
+	state = reply_text(call.text, "state");
 	add->was_running = strncmp(state, "shut off", 8) != 0;
-	add->was_autostarted = memmem(state, size, "enable\n", 7);
+	add->was_autostarted = strstr(state, "enable\n");
 	code = has_managed_save(state)
 		       ? cli_error(0, "virsh start, then virsh shutdown",
 				 "'%s' is suspended: its saved memory depends on its disk",
 				 add->name)
 		       : parse_source(add, call.text);
 	if (code == EXIT_OK && add_options.adopt &&
-		sscanf(reply_part(call.text, "snapshots", &size), " %255s", snapshot) == 1)
+		sscanf(reply_text(call.text, "snapshots"), " %255s", snapshot) == 1)
 		code = cli_error(0,
 			arena_printf("delete it with virsh snapshot-delete %s SNAPSHOT", add->name),
 			"'%s' has the snapshot '%s', which its new disk would not have", add->name,
 			snapshot);
-	free(call.text);
 	if (code == EXIT_OK && add_options.from && add->was_running)
 		return cli_error(0, "virsh shutdown there, and wait until it is off",
 			"'%s' still runs at '%s'", add->name, add_options.from);

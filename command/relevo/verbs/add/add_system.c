@@ -79,11 +79,12 @@ static void complete_macs(struct add *add, const xmlNode *domain)
 /* Returns the definition that virt-install would create. Reports a failure, and returns NULL. */
 static xmlDoc *run_virt_install(const struct add *add)
 {
-	char path[PATH_MAX], name[300], memory[32], vcpus[32], nic[128];
+	char path[PATH_MAX];
 	const char *const argv[] = { path, "--connect", hypervisor_kvm.uri, "--print-xml", "1",
 		"--import", "--disk", "none", "--check", "all=off", "--graphics", "vnc", "--osinfo",
-		add_choose_system(add), "--name", name, "--uuid", add->uuid, "--memory", memory,
-		"--vcpus", vcpus, "--network", nic, NULL };
+		add_choose_system(add), "--name", add->name, "--uuid", add->uuid, "--memory",
+		arena_printf("%lld", add->memory >> 20), "--vcpus", arena_printf("%ld", add->vcpus),
+		"--network", arena_printf("bridge=%s,mac=%s", add->bridge, add->mac), NULL };
 	struct child child = { .argv = argv };
 	struct deadline deadline = deadline_in(TOOL_TIMEOUT_MS);
 	auto_free char *text = NULL;
@@ -96,10 +97,6 @@ static xmlDoc *run_virt_install(const struct add *add)
 		cli_error(0, "install the package virtinst", "there is no virt-install here");
 		return NULL;
 	}
-	snprintf(name, sizeof(name), "%s", add->name);
-	snprintf(memory, sizeof(memory), "%lld", add->memory >> 20);
-	snprintf(vcpus, sizeof(vcpus), "%ld", add->vcpus);
-	snprintf(nic, sizeof(nic), "bridge=%s,mac=%s", add->bridge, add->mac);
 	r = child_capture(&child, &deadline, OUTPUT_MAX, &text, &size);
 	if (r == 0 && child.status == 0)
 		document = xml_read_bare(text, size);

@@ -8,7 +8,6 @@
 
 #include <libxml/tree.h>
 #include <stdbool.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/cleanup.h"
@@ -17,13 +16,16 @@
 #include "cli/message.h"
 #include "cli/words.h"
 #include "cli/xml_edit.h"
+#include "guest/guest_check.h"
 #include "guest/guest_firmware.h"
 #include "guest/guest_parts.h"
+#include "guest/guest_read.h"
 #include "guest/hypervisor.h"
 #include "guest/vm_definition.h"
-#include "remote/host_facts.h"
+#include "guest/vm_needs.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
+#include "storage/storage.h"
 #include "verbs/add/add_seed.h"
 
 /* QEMU emulates the first four drives of an HVM guest, and among them no read-only disk. */
@@ -166,7 +168,7 @@ xmlDoc *add_xen_definition(const struct add *add)
 /* Only QEMU provides a CD drive. */
 static xmlNode *write_drive(xmlNode *devices, const char *path, const char *name, bool is_cdrom)
 {
-	bool is_block = strncmp(path, "/dev/", 5) == 0;
+	bool is_block = storage_is_device(path);
 	xmlNode *disk = xml_add(devices, "disk", "type", is_block ? "block" : "file", "device",
 		is_cdrom ? "cdrom" : "disk", NULL);
 
@@ -251,66 +253,45 @@ static void forbid_migration(struct add *add, const char *why)
 }
 
 static enum exit_code check_capabilities(
-	struct add *add, const struct xen_kind *kind, const struct host_call *call)
+	struct add *add, const struct xen_kind *kind, const char *host, const char *reply)
 {
 	const struct words *words =
-		words_split(arena_printf("%.*s", (int)strcspn(call->text, "\n"), call->text));
+		words_split(arena_printf("%.*s", (int)strcspn(reply, "\n"), reply));
 
 	if (!words_contain(words, kind->capability))
 		return cli_error(0,
 			kind == &pv ? "use --xen=pvh"
 				    : "switch on virtualisation in its firmware, or use --xen=pv",
-			"Xen on '%s' cannot run a %s guest", call->host, kind->name);
+			"Xen on '%s' cannot run a %s guest", host, kind->name);
 	if (kind == &pv && !words_contain(words, "shadow"))
 		forbid_migration(add,
 			arena_printf(
 				"Xen on '%s' lacks the shadow paging that a pv guest needs for it",
-				call->host));
+				host));
 	return EXIT_OK;
 }
 
 static enum exit_code check_hosts(struct add *add, const struct xen_kind *kind)
 {
 	const struct guest *guest = &add->guest;
-	struct host_call calls[PLAN_HOSTS] = { 0 };
-	enum exit_code code = host_ask_all(calls, guest->self, guest->hosts, guest->count,
-		shell_command("relevo_xen_capabilities"));
+	const char *replies[PLAN_HOSTS];
+	enum exit_code code =
+		guest_ask_hosts(guest, shell_command("relevo_xen_capabilities"), replies);
 
-	for (int i = 0; i < guest->count; i++) {
-		if (code == EXIT_OK)
-			code = check_capabilities(add, kind, &calls[i]);
-		free(calls[i].text);
-	}
+	for (int i = 0; i < guest->count && code == EXIT_OK; i++)
+		code = check_capabilities(add, kind, guest->hosts[i], replies[i]);
 	return code;
 }
 
-/* The seed does not exist yet. Any other medium must be on all hosts. */
+/* The seed and a packaged CD do not exist yet. Any other medium must be on all hosts. */
 static void plan_checks(struct add *add, const xmlNode *domain)
 {
-	const xmlNode *devices = xml_child(domain, "devices");
-	const char *kernel = xml_text(xml_child(xml_child(domain, "os"), "kernel"));
-	const char *loader = xml_text(xml_child(domain, "bootloader"));
-	bool needs_qemu = find_kind(domain) == &hvm || xml_child(devices, "graphics");
-	struct commands commands = { 0 };
-
-	if (hypervisor_is_xen_grub(kernel))
-		shell_add(&commands, "relevo_xen_check_grub %s", kernel);
-	if (*loader == '/')
-		shell_add(&commands, "relevo_check_path %s", loader);
-	else if (strcmp(loader, "pygrub") == 0)
-		shell_add(&commands, "relevo_xen_check_pygrub");
-	xml_each (disk, devices, "disk") {
-		const char *file = vm_reference_of(disk).is_file ? vm_reference_of(disk).path : "";
-
-		needs_qemu |= xml_is(xml_child(disk, "driver"), "name", "qemu");
-		if (xml_is(disk, "device", "cdrom") && *file &&
-			!(add->cd->path && strcmp(file, add->cd->path) == 0))
-			shell_add(&commands, "relevo_check_path %s", file);
-	}
-	if (needs_qemu)
-		shell_add(&commands, "relevo_xen_check_qemu");
-	if (commands.text)
-		plan_add_check(&add->plan, add->guest.all, "the VM could not start", commands);
+	guest_check_needs(&add->plan, &add->guest, domain, NEED_XEN, "the VM could not start");
+	vm_each_disk (disk, domain)
+		if (xml_is(disk.element, "device", "cdrom") && disk.is_file &&
+			!(add->cd->path && strcmp(disk.path, add->cd->path) == 0))
+			plan_add_check(&add->plan, add->guest.all, "the VM could not start",
+				shell_command("relevo_check_need path - %s", disk.path));
 }
 
 /* A VM that is adopted under its own name still runs on this host. */

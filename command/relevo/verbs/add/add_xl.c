@@ -20,7 +20,6 @@
 #include "guest/hypervisor.h"
 #include "guest/vm_definition.h"
 #include "guest/xl_definition.h"
-#include "libvirt/virt_definition.h"
 #include "remote/plan.h"
 #include "remote/reply.h"
 #include "remote/shell.h"
@@ -29,30 +28,31 @@
 #define QUERY_MS       120000
 #define DEFAULT_BRIDGE "xenbr0" /* of libxl */
 
-static struct words split_lines(const char *text, size_t size)
-{
-	char *rest = (char *)arena_printf("%.*s", (int)size, text), *line;
-	struct words lines = { 0 };
-
-	while ((line = strsep(&rest, "\n")))
-		if (*line)
-			words_add(&lines, line);
-	return lines;
-}
-
-static struct words read_lines(const char *reply, const char *part)
-{
-	size_t size;
-	const char *text = reply_part(reply, part, &size);
-
-	return split_lines(text, size);
-}
-
 static const char *read_line(const char *reply, const char *part, const char *fallback)
 {
-	struct words lines = read_lines(reply, part);
+	struct words lines = reply_lines(reply, part);
 
 	return lines.count ? lines.word[0] : fallback;
+}
+
+/* Of the xl files that relevo_xl_find or relevo_xl_facts has printed, the paths of those that give
+ * their VM this name. */
+static struct words list_files_of(const char *reply, const char *name)
+{
+	struct words paths = { 0 };
+
+	for (struct reply_cursor part = { .rest = reply }; reply_next(&part);) {
+		const struct vm_definition *vm =
+			strcmp(part.name, "candidate") == 0
+				? vm_definition_read(part.text, strlen(part.text), "")
+				: NULL;
+		bool is_named = vm && vm->is_xl && strcmp(vm->name, name) == 0;
+
+		if ((is_named || strcmp(part.name, "certain") == 0) &&
+			!words_contain(&paths, part.detail))
+			words_add(&paths, part.detail);
+	}
+	return paths;
 }
 
 enum exit_code add_find_xl_file(const struct add *add)
@@ -65,7 +65,7 @@ enum exit_code add_find_xl_file(const struct add *add)
 
 	if (!reply)
 		return cli_error(0, NULL, "cannot look for '%s': %s", add->name, why);
-	files = split_lines(reply, strlen(reply));
+	files = list_files_of(reply, add->name);
 	if (files.count > 1)
 		return cli_error(0, "name the right one with --import=FILE",
 			"several xl files describe '%s': %s", add->name, words_join(&files, ", "));
@@ -76,19 +76,16 @@ enum exit_code add_find_xl_file(const struct add *add)
 
 static bool has_disk(const xmlNode *devices, const char *path)
 {
-	xml_each (disk, devices, "disk") {
-		const char *own = vm_reference_of(disk).path;
-
-		if (strcmp(own, path) == 0 || file_is_same(own, path))
+	vm_each_disk (disk, devices ? devices->parent : NULL)
+		if (strcmp(disk.path, path) == 0 || file_is_same(disk.path, path))
 			return true;
-	}
 	return false;
 }
 
 /* The disks also show that the VM which runs under this name is that of the file. */
 static enum exit_code check_state(const struct add *add, const xmlNode *devices, const char *reply)
 {
-	struct words disks = read_lines(reply, "disks");
+	struct words disks = reply_lines(reply, "disks");
 	const char *saved = read_line(reply, "saved", NULL);
 
 	if (saved)
@@ -169,14 +166,13 @@ static enum exit_code check_unmanaged(const struct add *add)
 
 	cib_each_of_agent (vm, xmlDocGetRootElement(guest->cib), guest_agents) {
 		const char *file = hypervisor_resource_file(vm), *id = xml_get(vm, "id");
-		const char *text = guest_resource_file(guest, self < 0 ? 0 : self, vm);
-		struct domain_xml domain;
-		char why[REASON_MAX];
+		const struct vm_definition *model =
+			guest_resource_definition(guest, self < 0 ? 0 : self, vm);
+		const char *name = model && !(model->is_xl && *cib_parameter(vm, "name"))
+					   ? model->name
+					   : cib_parameter(vm, "name");
 
-		if (file_is_same(file, add->xl.file) ||
-			(domain_definition_parse(text, strlen(text), cib_parameter(vm, "name"), id,
-				 &domain, why, sizeof(why)) == 0 &&
-				strcmp(domain.name, add->xl.name) == 0))
+		if (file_is_same(file, add->xl.file) || strcmp(name, add->xl.name) == 0)
 			return cli_error(0, "stop and delete that resource first",
 				"'%s' is the VM of the cluster resource '%s'", add->xl.name, id);
 	}
@@ -193,7 +189,7 @@ static enum exit_code read_state(struct add *add, const struct xl_definition *xl
 		return cli_error(
 			0, "run this on a Xen host", "cannot ask xl about '%s': %s", xl->name, why);
 	add->was_running = strcmp(read_line(reply, "state", ""), "off") != 0;
-	add->xl.autostart = read_lines(reply, "autostart");
+	add->xl.autostart = list_files_of(reply, xl->name);
 	complete_nics(add, xml_child(domain, "devices"), reply);
 	note_changes(add, xl, domain);
 	return check_state(add, xml_child(domain, "devices"), reply);
@@ -219,13 +215,12 @@ xmlDoc *add_convert_xl(struct add *add, const char *text, size_t size)
 	}
 	add->xl.file = arena_printf("%s", real ? real : path);
 	add->xl.name = xl.name;
-	document = xml_read_bare(xl.xml, strlen(xl.xml));
+	document = arena_own_xml(xml_read_bare(xl.xml, strlen(xl.xml)));
 	if (!document)
 		cli_error(0, NULL, "'%s' has characters that XML cannot have", path);
 	if (document && check_unmanaged(add) == EXIT_OK &&
 		read_state(add, &xl, xmlDocGetRootElement(document)) == EXIT_OK)
 		return document;
-	xmlFreeDoc(document);
 	return NULL;
 }
 

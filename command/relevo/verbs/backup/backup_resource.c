@@ -125,13 +125,12 @@ void backup_record(const char *domain, long long time)
 	if (r == -ENOENT || r == -ENOTCONN)
 		return;
 	if (r == 0)
-		primitive = backup_find_resource(xmlDocGetRootElement(cib), domain);
+		primitive = backup_find_resource(xmlDocGetRootElement(arena_own_xml(cib)), domain);
 	if (primitive)
 		r = backup_record_write(primitive, time, why);
 	if (r < 0)
 		cli_report(domain, "the backup is complete, but relevo status will not show it: %s",
 			why);
-	xmlFreeDoc(cib);
 }
 
 void backup_describe_resource(const char *domain, struct backup_manifest *manifest)
@@ -142,10 +141,9 @@ void backup_describe_resource(const char *domain, struct backup_manifest *manife
 	xmlDoc *cib = NULL;
 
 	if (backup_read_cib(domain, &deadline, &cib, why) == 0)
-		primitive = backup_find_resource(xmlDocGetRootElement(cib), domain);
+		primitive = backup_find_resource(xmlDocGetRootElement(arena_own_xml(cib)), domain);
 	manifest->is_clustered = primitive || getenv(BACKUP_RESOURCE_VARIABLE);
 	if (primitive)
 		manifest->address = backup_manifest_address(
 			cib_option(primitive, "meta_attributes", SERVED_VM_ADDRESS));
-	xmlFreeDoc(cib);
 }

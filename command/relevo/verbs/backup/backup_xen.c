@@ -29,7 +29,9 @@
 #include "cluster/node_status.h"
 #include "cluster/resource_status.h"
 #include "drbd/drbd.h"
+#include "guest/guest_parts.h"
 #include "guest/hypervisor.h"
+#include "guest/vm_definition.h"
 #include "guest/xen.h"
 #include "guest/xl_config.h"
 #include "libvirt/virt_definition.h"
@@ -44,14 +46,9 @@
 #define ASK_TIMEOUT_MS 60000
 #define STOP_HINT      "stop the VM to back it up"
 
-static const char *copy(const char *text)
-{
-	return arena_printf("%s", text);
-}
-
 static const char *copy_lower_case(const char *text)
 {
-	char *lower = (char *)copy(text);
+	char *lower = (char *)arena_printf("%s", text);
 
 	for (char *c = lower; *c; c++)
 		*c = (char)tolower((unsigned char)*c);
@@ -64,19 +61,19 @@ static void read_resource(struct xen_backup *xen, const xmlNode *cib)
 	int nodes = 0;
 
 	cib_each_primitive (other, cib) {
-		words_add(&xen->managed_groups, copy(shared_group_of_resource(other)));
+		words_add(&xen->managed_groups, shared_group_of_resource(other));
 		if (cib_is_agent(other, guest_agents) && !allow_list_local_host(other))
-			words_add(&xen->managed_groups, copy(cib_parameter(other, "volume_group")));
+			words_add(&xen->managed_groups, guest_resource_group(other));
 	}
 	if (!primitive)
 		return;
 	cib_each_node (node, cib)
 		nodes++;
-	xen->resource = copy(xml_get(primitive, "id"));
-	xen->uri = copy(hypervisor_resource_uri(primitive));
+	xen->resource = xml_get(primitive, "id");
+	xen->uri = hypervisor_resource_uri(primitive);
 	xen->uuid = copy_lower_case(cib_parameter(primitive, "uuid"));
-	xen->file = copy(hypervisor_resource_file(primitive));
-	xen->volume_group = copy(cib_parameter(primitive, "volume_group"));
+	xen->file = hypervisor_resource_file(primitive);
+	xen->volume_group = guest_resource_group(primitive);
 	xen->is_local = allow_list_local_host(primitive);
 	xen->may_fail_over = nodes > 1 && !xen->is_local;
 }
@@ -88,7 +85,7 @@ static void read_peers(struct xen_backup *xen, const xmlNode *cib, const struct 
 	cluster_own_name(self, deadline);
 	cib_each_node (node, cib)
 		if (!host_name_equal(xml_get(node, "uname"), self))
-			words_add(&xen->peers, copy(xml_get(node, "uname")));
+			words_add(&xen->peers, xml_get(node, "uname"));
 }
 
 static enum exit_code read_cluster(struct xen_backup *xen, const struct deadline *deadline)
@@ -103,9 +100,8 @@ static enum exit_code read_cluster(struct xen_backup *xen, const struct deadline
 		return cli_error(0, "wait until it answers",
 			"cannot tell whether other hosts share the disks of guest '%s': %s",
 			xen->guest, why);
-	read_resource(xen, xmlDocGetRootElement(cib));
+	read_resource(xen, xmlDocGetRootElement(arena_own_xml(cib)));
 	read_peers(xen, xmlDocGetRootElement(cib), deadline);
-	xmlFreeDoc(cib);
 	return EXIT_OK;
 }
 
@@ -117,7 +113,6 @@ static const char *find_activity(const struct xen_backup *xen)
 	int r = xen_find_guest(hypervisor_xen.uri, xen->guest, &deadline, &found);
 	char why[REASON_MAX];
 	xmlDoc *status;
-	bool is_stopped;
 
 	if (r != 0)
 		return r < 0 ? arena_printf("Xen does not answer: %s", strerror(-r))
@@ -125,10 +120,10 @@ static const char *find_activity(const struct xen_backup *xen)
 	if (!xen->resource)
 		return NULL;
 	if (cluster_read(CLUSTER_MONITOR, &deadline, &status, why) < 0)
-		return copy(why);
-	is_stopped = status_stays_stopped(monitor_status(status), xen->resource);
-	xmlFreeDoc(status);
-	return is_stopped ? NULL : "the cluster runs it, or is about to start it";
+		return arena_printf("%s", why);
+	return status_stays_stopped(monitor_status(arena_own_xml(status)), xen->resource)
+		       ? NULL
+		       : "the cluster runs it, or is about to start it";
 }
 
 /* libvirt has no domain of a stopped resource. It invents a UUID for an xl configuration. */
@@ -150,7 +145,7 @@ static enum exit_code identify_by_file(struct xen_backup *xen)
 	if (!*domain.uuid && !*xen->uuid)
 		guest_new_uuid(domain.uuid);
 	if (*domain.uuid)
-		xen->uuid = copy(domain.uuid);
+		xen->uuid = arena_printf("%s", domain.uuid);
 	return EXIT_OK;
 }
 
@@ -222,9 +217,9 @@ static enum exit_code write_definition(const struct xen_backup *xen, int *ret_id
 static enum exit_code read_disks(struct xen_backup *xen)
 {
 	auto_close int directory_fd = open(".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	struct guest_xml *guest = arena_alloc(sizeof(*guest));
 	size_t size;
 	auto_free char *text = file_text("./guest.xml", DOMAIN_XML_MAX, &size);
+	const struct vm_definition *definition = text ? vm_definition_read(text, size, "") : NULL;
 	struct backup_files files;
 
 	backup_files_read(directory_fd, &files);
@@ -232,20 +227,18 @@ static enum exit_code read_disks(struct xen_backup *xen)
 		return cli_error(0, NULL,
 			"cannot back up guest '%s': it has %d drives, and the limit is %d",
 			xen->guest, files.drives, GUEST_XML_DISKS);
-	if (!text || guest_xml_read(text, size, guest) < 0)
+	if (!definition)
 		return cli_error(0, NULL, "cannot read the definition of guest '%s'", xen->guest);
-	for (int i = 0; i < guest->count; i++) {
-		const struct guest_xml_disk *disk = &guest->disks[i];
-
-		if (!words_contain(&files.images, arena_printf("%s.qcow2", disk->name)))
+	vm_each_disk (disk, definition->domain) {
+		if (!words_contain(&files.images, arena_printf("%s.qcow2", disk.target)))
 			continue;
-		if (*disk->place != '/')
+		if (*disk.path != '/' || !(disk.is_file || disk.is_block))
 			return cli_error(0, NULL,
 				"cannot back up guest '%s': its disk '%s' is not named by the path of a file or device",
-				xen->guest, disk->name);
-		xen->disks[xen->count++] = (struct xen_disk){ .name = disk->name,
-			.path = disk->place,
-			.format = strcmp(disk->format, "vhd") == 0 ? "vpc" : disk->format };
+				xen->guest, disk.target);
+		xen->disks[xen->count++] = (struct xen_disk){ .name = disk.target,
+			.path = disk.path,
+			.format = vm_image_format(disk.format) };
 	}
 	return EXIT_OK;
 }
@@ -384,16 +377,13 @@ static enum exit_code check_complete(const struct xen_backup *xen)
 	struct deadline deadline = deadline_in(ASK_TIMEOUT_MS + cli_options.timeout);
 	char why[REASON_MAX];
 	xmlDoc *cib;
-	int count;
 
 	if (!xen->resource || xen->is_running)
 		return EXIT_OK;
 	if (cluster_read(CLUSTER_CIB, &deadline, &cib, why) < 0)
 		return cli_error(0, "wait until it answers", "cannot back up guest '%s': %s",
 			xen->guest, why);
-	count = incomplete_disks_list(xmlDocGetRootElement(cib), xen->resource).count;
-	xmlFreeDoc(cib);
-	if (!count)
+	if (!incomplete_disks_list(xmlDocGetRootElement(arena_own_xml(cib)), xen->resource).count)
 		return EXIT_OK;
 	return cli_error(0, "relevo status shows how to finish it",
 		"cannot back up guest '%s': a restore or a rollback has partly overwritten its disks",

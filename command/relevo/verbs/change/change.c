@@ -47,7 +47,6 @@
 #include "verbs/change/change_device.h"
 #include "verbs/change/change_disk.h"
 #include "verbs/change/change_firmware.h"
-#include "verbs/change/change_move.h"
 #include "verbs/change/change_order.h"
 #include "verbs/change/change_replica.h"
 #include "verbs/change/change_size.h"
@@ -159,7 +158,7 @@ enum exit_code change_parse(const char *word, struct change_request *ret)
 static enum exit_code change_cpu_model(struct change *change, const char *model)
 {
 	const char *old = change->definition ? change->definition : change->guest.text;
-	xmlDoc *definition = xml_read(old, strlen(old));
+	xmlDoc *definition = arena_own_xml(xml_read(old, strlen(old)));
 	xmlNode *domain = xmlDocGetRootElement(definition);
 	struct capabilities hosts;
 	enum exit_code code = capabilities_read(&hosts, &change->guest);
@@ -168,9 +167,7 @@ static enum exit_code change_cpu_model(struct change *change, const char *model)
 		code = guest_set_cpu(domain, &hosts, model, "cpu=");
 	change_describe(change, "cpu", "%s at its next start",
 		xml_text(xml_child(xml_child(domain, "cpu"), "model")));
-	free(change->definition);
-	change->definition = xml_write(definition);
-	xmlFreeDoc(definition);
+	change->definition = arena_own(xml_write(definition));
 	return code;
 }
 
@@ -476,8 +473,6 @@ static enum exit_code change_guest(char *const operands[], const struct deadline
 		code = execute_plan(&change, summaries, count);
 	for (int i = 0; i < count; i++)
 		free(summaries[i]);
-	free(change.definition);
-	guest_free(&change.guest);
 	return code;
 }
 

@@ -43,7 +43,7 @@ struct change {
 	struct guest guest;
 	struct plan plan;
 	struct plan early;        /* the steps that precede writing the definition */
-	char *definition;         /* the new definition; NULL if it is unchanged */
+	const char *definition;   /* the new definition; NULL if it is unchanged */
 	struct words differing;   /* the hosts on which it replaces a copy that differs */
 	bool has_addresses;       /* it has the PCI addresses of the running VM */
 	struct disk_change disks; /* see change_disks() */

@@ -6,7 +6,6 @@
 #include <libxml/tree.h>
 #include <stdbool.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <sys/random.h>
@@ -51,17 +50,13 @@ static xmlNode *find_nic(const xmlDoc *document, const char *address)
 static bool is_in_other_definition(
 	const struct guest *guest, xmlNode *(*find)(const xmlDoc *, const char *), const char *name)
 {
-	bool found = false;
+	for (int i = 0; i < guest->count; i++) {
+		const char *text = reply_text(guest->reply[i], "file");
 
-	for (int i = 0; i < guest->count && !found; i++) {
-		size_t size;
-		const char *text = reply_part(guest->reply[i], "file", &size);
-		xmlDoc *copy = i != guest->source ? xml_read(text, size) : NULL;
-
-		found = copy && find(copy, name);
-		xmlFreeDoc(copy);
+		if (i != guest->source && find(arena_own_xml(xml_read(text, strlen(text))), name))
+			return true;
 	}
-	return found;
+	return false;
 }
 
 /* 52:54:00 is the MAC prefix of libvirt and qemu. */
@@ -206,7 +201,7 @@ static bool detach_nic(
 	struct change *change, const xmlDoc *definition, const xmlDoc *running, const char *address)
 {
 	xmlNode *nic = find_nic(definition, address);
-	xmlNode *plugged = running ? find_nic(running, address) : NULL;
+	xmlNode *plugged = find_nic(running, address);
 
 	if (!nic && !plugged && !change->goal &&
 		!is_in_other_definition(&change->guest, find_nic, address))
@@ -216,10 +211,7 @@ static bool detach_nic(
 		running ? "now" : "at its next start");
 	if (plugged)
 		plan_hotplug(change, &change->plan, plugged, false);
-	if (nic) {
-		xmlUnlinkNode(nic);
-		xmlFreeNode(nic);
-	}
+	xml_remove(nic);
 	return true;
 }
 
@@ -273,10 +265,7 @@ static xmlNode *copy_disk(
 		*disk = xmlCopyNode(model, 1), *part;
 
 	for (size_t i = 0; i < ARRAY_SIZE(unique_elements); i++)
-		while ((part = xml_child(disk, unique_elements[i]))) {
-			xmlUnlinkNode(part);
-			xmlFreeNode(part);
-		}
+		xml_remove_all(disk, unique_elements[i]);
 	xmlSetProp(xml_child(disk, "target"), TEXT("dev"), TEXT(name));
 	if (is_xen(definition)) /* the only bus that it hot-plugs */
 		xml_set(xml_child(disk, "target"), "bus", hypervisor_xen.disk_bus);
@@ -319,7 +308,7 @@ static const char *identify_disk(const xmlNode *disk)
 static const char *find_added_disk(
 	const struct change *change, const xmlDoc *definition, const xmlDoc *running)
 {
-	auto_free char *pending = guest_find_pending_disk(&change->guest, GUEST_TAG_ADDING_DISK);
+	const char *pending = guest_find_pending_disk(&change->guest, GUEST_TAG_ADDING_DISK);
 	const char *goal = change->goal ? change->goal : "";
 	const char *name = arena_printf("%.*s", (int)strcspn(goal, ":"), goal);
 	const xmlNode *disk = find_target(definition, name);
@@ -343,7 +332,6 @@ static enum exit_code add_disk(struct change *change, const struct change_reques
 	};
 	enum exit_code code = EXIT_OK;
 	xmlNode *disk, *plugged;
-	char size[24];
 
 	if (!kind)
 		return cli_error(0, "its disks must be on DRBD, on shared volumes or in files",
@@ -360,13 +348,13 @@ static enum exit_code add_disk(struct change *change, const struct change_reques
 	disk = guest_disk_element(definition, added.name, added.path); /* from an interrupted run */
 	if (!disk)
 		disk = copy_disk(definition, guest->disk, added.name, added.path);
-	plugged = running ? guest_disk_element(running, NULL, added.path) : NULL;
+	plugged = guest_disk_element(running, NULL, added.path);
 	if (set_serial(disk, plugged) != EXIT_OK)
 		return EXIT_REFUSED;
 	change->goal = identify_disk(disk);
 	change_describe(change, added.name, "a new disk of %s, %s: %s%s",
-		format_bytes(size, request->amount), running ? "now" : "at its next start",
-		added.summary, added.path);
+		format_size(request->amount), running ? "now" : "at its next start", added.summary,
+		added.path);
 	if (!plugged) {
 		code = place_device(guest, disk, running);
 		plan_hotplug(change, &change->plan, disk, true);
@@ -408,7 +396,6 @@ static enum exit_code remove_disk(struct change *change, const struct change_req
 	const struct removal_proof *proof;
 	xmlNode *element = guest_disk_element(definition, request->disk, NULL), *plugged;
 	bool is_deleted = false;
-	char size[24];
 
 	if (change->goal && (element ? strcmp(identify_disk(element), change->goal) != 0 : !kind)) {
 		change_describe(change, request->disk, "was removed by the interrupted command%s",
@@ -426,7 +413,7 @@ static enum exit_code remove_disk(struct change *change, const struct change_req
 	proof = storage_prove_removal(NULL, guest, disk, false);
 	if (!proof)
 		return EXIT_REFUSED;
-	plugged = running && disk ? guest_disk_element(running, NULL, disk->path) : NULL;
+	plugged = disk ? guest_disk_element(running, NULL, disk->path) : NULL;
 	if (plugged && plan_unplug_disk(change, plugged) != EXIT_OK)
 		return EXIT_REFUSED;
 	if (storage_remove_disk(change_disks(change), proof, request->disk, &is_deleted) != EXIT_OK)
@@ -439,20 +426,18 @@ static enum exit_code remove_disk(struct change *change, const struct change_req
 	}
 	if (is_deleted)
 		change_describe(change, disk->name, "is deleted permanently, with %s: %s",
-			format_bytes(size, guest_disk_size(guest, disk)), disk->path);
+			format_size(guest_disk_size(guest, disk)), disk->path);
 	else
 		change_describe(change, disk->name, "is detached, and %s stays", disk->path);
-	xmlUnlinkNode(element);
-	xmlFreeNode(element);
+	xml_remove(element);
 	return EXIT_OK;
 }
 
 enum exit_code change_devices(struct change *change, const struct change_request *request)
 {
 	const char *old = change->definition ? change->definition : change->guest.text;
-	auto_free char *xml = guest_running_xml(&change->guest);
-	xmlDoc *definition = xml_read(old, strlen(old));
-	xmlDoc *running = xml ? xml_read(xml, strlen(xml)) : NULL;
+	xmlDoc *definition = arena_own_xml(xml_read(old, strlen(old)));
+	const xmlDoc *running = guest_running(&change->guest);
 	enum exit_code code = EXIT_OK;
 
 	if (!change->has_addresses)
@@ -467,9 +452,6 @@ enum exit_code change_devices(struct change *change, const struct change_request
 	else if (!detach_nic(change, definition, running, request->argument))
 		code = cli_error(0, "the addresses are in its file",
 			"'%s' has no network card '%s'", change->guest.name, request->argument);
-	free(change->definition);
-	change->definition = code == EXIT_OK ? xml_write(definition) : NULL;
-	xmlFreeDoc(definition);
-	xmlFreeDoc(running);
+	change->definition = code == EXIT_OK ? arena_own(xml_write(definition)) : NULL;
 	return code;
 }

@@ -10,7 +10,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/cleanup.h"
 #include "base/xml.h"
 #include "cli/arena.h"
 #include "cli/format.h"
@@ -20,19 +19,18 @@
 #include "guest/hypervisor.h"
 #include "remote/host_facts.h"
 #include "storage/storage.h"
+#include "storage/storage_kind.h"
 #include "verbs/change/change_context.h"
 
 /* Finds the increment and the target size of an interrupted resize. Returns false without one. */
 static bool find_pending_resize(const struct guest *guest, const struct change_request *request,
 	long long *ret_increment, long long *ret_target)
 {
-	auto_free char *tag = guest_tag(guest->name), *prefix = NULL;
+	const char *prefix = guest_tag(guest, arena_printf(".%s.by-", request->disk));
 
-	if (asprintf(&prefix, "%s.%s.by-", tag, request->disk) < 0)
-		abort();
 	for (int i = 0; i < guest->count; i++)
-		for (int j = 0; j < guest->facts[i].volumes; j++) {
-			const char *at = strstr(guest->facts[i].volume[j].tags, prefix);
+		guest_each_volume (volume, &guest->facts[i]) {
+			const char *at = strstr(volume->tags, prefix);
 
 			if (at && sscanf(at + strlen(prefix), "%lld.to-%lld", ret_increment,
 					  ret_target) == 2)
@@ -45,17 +43,14 @@ static bool find_pending_resize(const struct guest *guest, const struct change_r
  * The tag that records a resize: its increment and target size. The tag of an interrupted run is
  * reused, however this request is written, so that the last step removes it.
  */
-static char *format_resize_tag(
+static const char *format_resize_tag(
 	const struct guest *guest, const struct change_request *request, long long target)
 {
 	long long increment = request->relative ? request->amount : 0;
-	auto_free char *tag = guest_tag(guest->name);
-	char *ret;
 
 	find_pending_resize(guest, request, &increment, &target);
-	if (asprintf(&ret, "%s.%s.by-%lld.to-%lld", tag, request->disk, increment, target) < 0)
-		abort();
-	return ret;
+	return guest_tag(
+		guest, arena_printf(".%s.by-%lld.to-%lld", request->disk, increment, target));
 }
 
 /* Determines the disk's new size, or reports why it cannot. */
@@ -63,7 +58,6 @@ static enum exit_code choose_target_size(const struct change *change,
 	const struct change_request *request, long long current, long long *ret)
 {
 	const struct guest *guest = &change->guest;
-	char old[24], new[24];
 	long long increment, pending_target;
 
 	*ret = request->relative ? current + request->amount : request->amount;
@@ -72,7 +66,7 @@ static enum exit_code choose_target_size(const struct change *change,
 				      : pending_target != request->amount)
 			return cli_error(0, NULL,
 				"an earlier change of '%s' to %s was interrupted: relevo change %s %s=%lld completes it",
-				request->disk, format_bytes(new, pending_target), guest->name,
+				request->disk, format_size(pending_target), guest->name,
 				request->disk, pending_target);
 		*ret = pending_target; /* may be below the present size, because LVM rounds to
 					  extents */
@@ -86,7 +80,7 @@ static enum exit_code choose_target_size(const struct change *change,
 	if (*ret < current)
 		return cli_error(0, "its data would be truncated",
 			"'%s' has %s and cannot be made smaller", request->disk,
-			format_bytes(old, current));
+			format_size(current));
 	return EXIT_OK;
 }
 
@@ -94,20 +88,16 @@ static enum exit_code choose_target_size(const struct change *change,
 static enum exit_code check_backend(
 	const struct guest *guest, const struct guest_disk *disk, bool *ret_is_live)
 {
-	auto_free char *text = guest_running_xml(guest);
-	xmlDoc *running = text ? xml_read(text, strlen(text)) : NULL;
-	const xmlNode *element =
-		running ? guest_disk_element(running, disk->name, disk->path) : NULL;
+	const xmlNode *element = guest_disk_element(guest_running(guest), disk->name, disk->path);
 	const xmlNode *driver = xml_child(element, "driver");
 	bool is_raw = element && (!*xml_get(driver, "type") || xml_is(driver, "type", "raw"));
 	bool is_kernel =
 		!*xml_get(driver, "name") || xml_is(driver, "name", hypervisor_xen.disk_driver);
 
-	xmlFreeDoc(running);
 	*ret_is_live = true;
 	if (!guest_hypervisor(guest)->lacks[FEATURE_IMAGE_GROWTH])
 		return EXIT_OK;
-	*ret_is_live = is_kernel && disk->place != GUEST_IN_FILE;
+	*ret_is_live = is_kernel && !storage_has_files(disk);
 	if (is_raw)
 		return EXIT_OK;
 	return cli_error(0, "stop the VM, and use qemu-img resize",
@@ -119,8 +109,7 @@ enum exit_code change_disk_size(struct change *change, const struct change_reque
 {
 	const struct guest *guest = &change->guest;
 	const struct guest_disk *disk = guest_find_disk(guest, request->disk);
-	char list[NAME_LIST_MAX] = "", old[24], new[24];
-	auto_free char *tag = NULL;
+	char list[NAME_LIST_MAX] = "";
 	bool is_resumed, is_live;
 	enum exit_code code;
 	long long current, target, increment, pending_target;
@@ -142,17 +131,35 @@ enum exit_code change_disk_size(struct change *change, const struct change_reque
 	change->goal = arena_printf("%lld", target);
 	is_resumed = find_pending_resize(guest, request, &increment, &pending_target);
 	if (target == current && !is_resumed) {
-		change_describe(change, disk->name, "has %s already", format_bytes(old, current));
+		change_describe(change, disk->name, "has %s already", format_size(current));
 		return EXIT_OK;
 	}
-	tag = format_resize_tag(guest, request, target);
 	change->disks.new_size = target;
-	code = storage_of_disk(disk)->grow_disk(change_disks(change),
-		&(struct grown_disk){
-			.disk = disk, .target = target, .tag = tag, .is_resumed = is_resumed });
+	code = storage_of_disk(disk)->grow_disk(
+		change_disks(change), &(struct grown_disk){ .disk = disk,
+					      .target = target,
+					      .tag = format_resize_tag(guest, request, target),
+					      .is_resumed = is_resumed });
 	change_describe(change, disk->name, "%s %s. It cannot be made smaller again.",
-		change_format_transition(
-			format_bytes(old, current), format_bytes(new, change->disks.new_size)),
+		change_format_transition(format_size(current), format_size(change->disks.new_size)),
 		is_live ? "now" : "at its next start");
 	return code;
+}
+
+enum exit_code change_move(struct change *change, const struct change_request *request)
+{
+	const struct guest_disk *disk = guest_find_disk(&change->guest, request->disk);
+	const struct storage_kind *kind = disk ? storage_of_disk(disk) : NULL;
+	bool moves;
+
+	if (!kind || !kind->move_disk)
+		return cli_error(0, NULL, "'%s' has no disk '%s' on DRBD", change->guest.name,
+			request->disk);
+	if (kind->move_disk(change_disks(change), disk, request->argument, &moves) != EXIT_OK)
+		return EXIT_REFUSED;
+	change_describe(change, disk->name,
+		moves ? "moves to %s now, one site after the other. During each resync, the other site has the only UpToDate replica."
+		      : "is on %s already",
+		request->argument);
+	return EXIT_OK;
 }

@@ -9,4 +9,7 @@
 /* Plans the request, or refuses it. */
 enum exit_code change_disk_size(struct change *change, const struct change_request *request);
 
+/* Plans DISK@GROUP. */
+enum exit_code change_move(struct change *change, const struct change_request *request);
+
 #endif

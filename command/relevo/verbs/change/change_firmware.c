@@ -11,7 +11,6 @@
 #include <string.h>
 
 #include "base/cleanup.h"
-#include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/message.h"
 #include "guest/firmware_store.h"
@@ -81,20 +80,16 @@ enum exit_code change_firmware(struct change *change)
 {
 	const struct guest *guest = &change->guest;
 	const char *store = cib_parameter(guest->primitive, "firmware_store");
-	auto_free char *pending = guest_find_pending_disk(guest, GUEST_TAG_ADDING_DISK);
-	auto_free char *xml = guest_running_xml(guest);
+	const char *pending = guest_find_pending_disk(guest, GUEST_TAG_ADDING_DISK);
 	struct added_disk added = { .name = FIRMWARE_SUFFIX, .size = FIRMWARE_STORE_SIZE };
 	struct domain_firmware firmware = { 0 };
 	enum exit_code code;
-	xmlDoc *running;
 
 	if (*store && !(pending && strcmp(pending, FIRMWARE_SUFFIX) == 0)) {
 		change_describe(change, "firmware", "is already replicated to %s", store);
 		return EXIT_OK;
 	}
-	running = xml ? xml_read(xml, strlen(xml)) : NULL;
-	code = check_guest(guest, running ? xmlDocGetRootElement(running) : NULL, &firmware);
-	xmlFreeDoc(running);
+	code = check_guest(guest, xmlDocGetRootElement(guest_running(guest)), &firmware);
 	if (code == EXIT_OK)
 		code = storage_of_disk(guest->disk)->add_disk(change_disks(change), &added);
 	if (code != EXIT_OK)

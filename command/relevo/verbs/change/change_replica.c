@@ -20,6 +20,7 @@
 #include "cluster/capacity.h"
 #include "guest/drbd/drbd_config.h"
 #include "guest/drbd/drbd_edit.h"
+#include "guest/guest.h"
 #include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
 #include "remote/host_facts.h"
@@ -94,16 +95,6 @@ static void plan_guest_files(struct plan *plan, const struct guest *guest)
 	}
 }
 
-static bool has_tagged_volume(const struct replica_move *move, int host)
-{
-	const struct host_facts *facts = &move->guest.facts[host];
-
-	for (int i = 0; i < facts->volumes; i++)
-		if (replica_move_has_tag(move, &facts->volume[i]))
-			return true;
-	return false;
-}
-
 static void plan_new_volumes(struct plan *plan, const struct replica_move *move)
 {
 	const char *target = move->guest.hosts[MOVE_TARGET];
@@ -118,9 +109,10 @@ static void plan_new_volumes(struct plan *plan, const struct replica_move *move)
 	}
 	shell_add(&step->run, "relevo_flush_lvm");
 	step->title = arena_printf("creating the volumes on %s", target);
-	step->undo = shell_command("relevo_remove_tagged_volumes %s", move->tag);
+	step->undo = proof_remove_new_volumes(move->tag);
 	/* The volumes of an interrupted run may have data, and its other steps would stay. */
-	step->no_rollback = move->phase != MOVE_BEGINS || has_tagged_volume(move, MOVE_TARGET);
+	step->no_rollback =
+		move->phase != MOVE_BEGINS || replica_move_has_volume(move, MOVE_TARGET);
 }
 
 /* The tag proves whose volumes these are, after the kept host's files have stopped naming them. */
@@ -220,14 +212,11 @@ static bool is_old_replica(const struct replica_move *move, int host, const char
 {
 	const struct guest *guest = &move->guest;
 
-	for (int i = 0; i < guest->replicas; i++) {
-		const struct drbd_replica *replica = &guest->replica[i];
-
+	guest_each_replica (replica, guest)
 		if (replica->host == &guest->facts[host] && strcmp(replica->mirror, name) == 0)
 			return (move->phase == MOVE_BEGINS && host == MOVE_OLD) ||
 			       replica_move_has_tag(
 				       move, host_find_volume(replica->host, replica->backing));
-	}
 	return false;
 }
 
@@ -282,8 +271,8 @@ static void plan_move(struct plan *plan, const struct replica_move *move)
 	}
 	for (int i = MOVE_OLD; i < guest->count; i++)
 		plan_removal(plan, move, i);
-	if (plan->steps || has_tagged_volume(move, MOVE_KEPT) ||
-		has_tagged_volume(move, MOVE_TARGET))
+	if (plan->steps || replica_move_has_volume(move, MOVE_KEPT) ||
+		replica_move_has_volume(move, MOVE_TARGET))
 		plan_add_step(plan,
 			arena_printf("%s %s", guest->hosts[MOVE_KEPT], guest->hosts[MOVE_TARGET]),
 			"relevo_finish_volumes %s", move->tag);
@@ -322,7 +311,7 @@ static void warn(const struct replica_move *move, const xmlDoc *preview)
 		cli_report(guest->name,
 			"warning: both replicas will be at the site '%s', and are lost with it",
 			site);
-	if (move->phase == MOVE_DETACHED && has_tagged_volume(move, MOVE_TARGET))
+	if (move->phase == MOVE_DETACHED && replica_move_has_volume(move, MOVE_TARGET))
 		cli_report(guest->name,
 			"warning: the volumes on '%s' will be overwritten; if they are the old replica, they are the only other copy",
 			guest->hosts[MOVE_TARGET]);
@@ -384,6 +373,5 @@ enum exit_code change_replica(struct change *change, const char *host)
 		cli_report(change->guest.name,
 			"warning: '%s' is offline, and keeps its DRBD files and the volumes with the tag %s",
 			move.missing.word[i], move.tag);
-	replica_move_free(&move);
 	return code;
 }

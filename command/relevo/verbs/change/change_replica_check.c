@@ -15,13 +15,13 @@
 #include "cib/cib.h"
 #include "cib/corosync_conf.h"
 #include "cli/arena.h"
-#include "cli/format.h"
 #include "cli/xml_edit.h"
 #include "cluster/node_status.h"
 #include "guest/drbd/drbd_config.h"
 #include "guest/drbd/drbd_create.h"
 #include "guest/drbd/drbd_edit.h"
 #include "guest/drbd/drbd_model.h"
+#include "guest/guest.h"
 #include "guest/guest_check.h"
 #include "guest/guest_cpu.h"
 #include "guest/guest_firmware.h"
@@ -35,6 +35,7 @@
 #include "remote/shell.h"
 #include "remote/volume.h"
 #include "storage/guest_users.h"
+#include "storage/storage_proof.h"
 
 #define BY_HAND "move the replica by hand"
 
@@ -50,15 +51,11 @@ enum exit_code replica_check_guest(const struct guest *guest)
 	if (cib_top(guest->primitive) != guest->primitive)
 		return cli_error(0, BY_HAND, "'%s' is part of '%s'", guest->name,
 			xml_get(cib_top(guest->primitive), "id"));
-	for (int i = 0; i < guest->disks; i++) {
-		const struct guest_disk *disk = &guest->disk[i];
-
-		if (disk->place == GUEST_ON_MIRROR ? !guest_has_mirror(guest, disk->mirror)
-						   : !disk->read_only)
+	guest_each_disk (disk, guest)
+		if (*disk->mirror ? !guest_has_mirror(guest, disk->mirror) : !disk->read_only)
 			return cli_error(0, BY_HAND,
 				"'%s' of '%s' is not on one of the VM's own DRBD resources",
 				disk->name, guest->name);
-	}
 	if (guest_read_firmware(domain, &firmware) &&
 		!(volume && guest_has_mirror(guest, drbd_volume_resource(volume))))
 		return cli_error(0, *store ? BY_HAND : "first change it with firmware=replicated",
@@ -75,8 +72,7 @@ enum exit_code replica_check_guest(const struct guest *guest)
 /* The file is copied to the target and deleted on the old host, both as a whole. */
 static enum exit_code check_files(const struct guest *guest)
 {
-	for (int i = 0; i < guest->replicas; i++) {
-		const struct drbd_replica *replica = &guest->replica[i];
+	guest_each_replica (replica, guest) {
 		struct drbd_lines lines;
 
 		if (drbd_resource_lines(guest, replica, &lines) < 0 || !lines.is_whole_file ||
@@ -92,12 +88,8 @@ static enum exit_code check_files(const struct guest *guest)
 static enum exit_code check_removable(
 	const struct guest *guest, const struct host_facts *facts, const struct host_volume *volume)
 {
-	const struct host_volume *snapshot = host_find_snapshot(facts, volume);
-
-	if (snapshot)
-		return cli_error(0, host_snapshot_hint(snapshot),
-			"'%s' on '%s' would be lost, because it is a snapshot of '%s'",
-			snapshot->path, facts->host, volume->path);
+	if (proof_check_no_snapshot(facts, volume, volume->path) != EXIT_OK)
+		return EXIT_REFUSED;
 	return guest_check_group_local(
 		guest, facts, volume->group, arena_printf("remove '%s'", volume->path), BY_HAND);
 }
@@ -139,10 +131,9 @@ enum exit_code replica_check_sources(const struct replica_move *move)
 	if (code == EXIT_OK && move->phase == MOVE_BEGINS)
 		code = check_old_replica(move);
 	for (int i = MOVE_OLD; i < guest->count; i++)
-		for (int j = 0; j < guest->facts[i].volumes && code == EXIT_OK; j++)
-			if (replica_move_has_tag(move, &guest->facts[i].volume[j]))
-				code = check_removable(
-					guest, &guest->facts[i], &guest->facts[i].volume[j]);
+		guest_each_volume (volume, &guest->facts[i])
+			if (code == EXIT_OK && replica_move_has_tag(move, volume))
+				code = check_removable(guest, &guest->facts[i], volume);
 	return code == EXIT_OK ? guest_check_own_definition(guest) : code;
 }
 
@@ -338,17 +329,14 @@ static enum exit_code check_free_space(const struct replica_move *move)
 	for (int i = 0; i < target->groups; i++) {
 		const struct host_group *group = &target->group[i];
 		long long needed = 0;
-		char size[24];
 
 		for (int j = 0; j < move->volumes; j++)
 			if (strcmp(move->volume[j].group, group->name) == 0 &&
 				!host_find_volume(target, move->volume[j].path))
-				needed += (move->volume[j].size + group->extent - 1) /
-					  group->extent * group->extent;
-		if (needed > group->free_bytes)
-			return cli_error(0, "vgextend gives it another disk",
-				"volume group '%s' on '%s' lacks %s", group->name, target->host,
-				format_bytes(size, needed - group->free_bytes));
+				needed += guest_round_to_extents(group, move->volume[j].size);
+		if (guest_check_space(target, group->name, needed,
+			    "vgextend gives it another disk") != EXIT_OK)
+			return EXIT_REFUSED;
 	}
 	return EXIT_OK;
 }
@@ -384,14 +372,12 @@ static enum exit_code check_start(const struct guest *guest, struct plan *plan)
 	guest_check_dependencies(plan, &newcomer, domain);
 	if (guest_read_firmware(domain, &firmware))
 		guest_check_firmware_hosts(plan, &newcomer, domain);
-	for (int i = 0; i < guest->disks; i++) {
-		const struct guest_disk *disk = &guest->disk[i];
-
+	guest_each_disk (disk, guest) {
 		if (disk->own)
 			plan_add_check(plan, newcomer.all, "a file is in the way",
 				shell_command("relevo_check_seed_replaceable %s %s", guest->uuid,
 					disk->path));
-		else if (disk->place != GUEST_ON_MIRROR && *disk->path)
+		else if (!*disk->mirror && *disk->path)
 			plan_add_check(plan, newcomer.all, "the VM could not start",
 				shell_command("relevo_check_path %s", disk->path));
 	}

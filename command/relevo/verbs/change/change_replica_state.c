@@ -8,14 +8,16 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/cleanup.h"
 #include "base/host_name.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
+#include "cluster/host_lookup.h"
 #include "cluster/node_status.h"
 #include "guest/drbd/drbd_config.h"
+#include "guest/guest.h"
 #include "guest/guest_parts.h"
+#include "guest/guest_read.h"
 #include "guest/host_list.h"
 #include "remote/host_facts.h"
 #include "remote/shell.h"
@@ -186,7 +188,6 @@ static void add_earlier_hosts(struct replica_move *move, const struct guest *gue
 static enum exit_code query_hosts(
 	struct guest *ret, const struct guest *guest, const struct words *hosts)
 {
-	struct host_call calls[PLAN_HOSTS] = { 0 };
 	enum exit_code code;
 
 	for (int i = 0; i < hosts->count; i++) {
@@ -199,11 +200,10 @@ static enum exit_code query_hosts(
 	ret->all = words_join(hosts, " ");
 	code = host_facts_read(ret->facts, ret->self, ret->hosts, ret->count);
 	if (code == EXIT_OK)
-		code = host_ask_all(calls, ret->self, ret->hosts, ret->count,
+		code = guest_ask_hosts(ret,
 			shell_command(
-				"relevo_guest_facts %s %s %s", ret->file, ret->uri, ret->name));
-	for (int i = 0; i < ret->count; i++)
-		ret->reply[i] = calls[i].text;
+				"relevo_guest_facts %s %s %s", ret->file, ret->uri, ret->name),
+			ret->reply);
 	if (code == EXIT_OK)
 		guest_find_parts(ret);
 	return code;
@@ -243,18 +243,16 @@ static const char *tag_suffix(const struct guest *guest)
 enum exit_code replica_move_read(struct replica_move *ret, const struct guest *guest,
 	const char *target, struct operation *operation)
 {
-	const xmlNode *node = cib_node_by_name(xmlDocGetRootElement(guest->cib), target);
-	auto_free char *tag = guest_tag(guest->name);
+	const char *node = host_require_in_cib(xmlDocGetRootElement(guest->cib), target);
 	struct words hosts = { 0 };
 	enum exit_code code;
 
 	memset(ret, 0, sizeof(*ret));
 	copy_guest(&ret->guest, guest);
-	ret->tag = arena_printf("%s%s", tag, tag_suffix(guest));
+	ret->tag = guest_tag(guest, tag_suffix(guest));
 	if (!node)
-		return cli_error(
-			0, "relevo join adds a host", "the cluster has no node '%s'", target);
-	code = find_hosts(ret, guest, xml_get(node, "uname"), &hosts);
+		return EXIT_REFUSED;
+	code = find_hosts(ret, guest, node, &hosts);
 	if (code != EXIT_OK)
 		return code;
 	add_earlier_hosts(ret, guest, operation, &hosts);
@@ -267,10 +265,9 @@ enum exit_code replica_move_read(struct replica_move *ret, const struct guest *g
 	return code;
 }
 
-void replica_move_free(struct replica_move *move)
+bool replica_move_has_volume(const struct replica_move *move, int host)
 {
-	for (int i = 0; i < move->guest.queried; i++)
-		free(move->guest.reply[i]);
+	return guest_find_tagged(&move->guest, host, tag_suffix(&move->guest));
 }
 
 bool replica_move_has_tag(const struct replica_move *move, const struct host_volume *volume)
@@ -283,9 +280,7 @@ struct words replica_move_volumes(const struct replica_move *move, int host)
 	const struct guest *guest = &move->guest;
 	struct words paths = { 0 };
 
-	for (int i = 0; i < guest->replicas; i++) {
-		const struct drbd_replica *replica = &guest->replica[i];
-
+	guest_each_replica (replica, guest) {
 		if (replica->host != &guest->facts[host])
 			continue;
 		words_add(&paths, replica->backing);

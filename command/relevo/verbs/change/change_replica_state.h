@@ -49,14 +49,16 @@ struct replica_move {
 
 /*
  * Finds and queries the hosts, and notes them in the operation. Refuses resources that cannot be
- * moved. The caller calls replica_move_free() in any case.
+ * moved.
  */
 enum exit_code replica_move_read(struct replica_move *ret, const struct guest *guest,
 	const char *target, struct operation *operation);
-void replica_move_free(struct replica_move *move);
 
 /* True if a volume (or NULL) has the move's tag. */
 bool replica_move_has_tag(const struct replica_move *move, const struct host_volume *volume);
+
+/* True if the host with this index has a volume with the move's tag. */
+bool replica_move_has_volume(const struct replica_move *move, int host);
 
 /* The paths of the volumes that a host's own DRBD configuration gives to the VM. */
 struct words replica_move_volumes(const struct replica_move *move, int host);

@@ -12,13 +12,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/cleanup.h"
 #include "base/value.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/message.h"
+#include "cli/xml_edit.h"
 #include "cluster/memory_use.h"
 #include "guest/guest.h"
 #include "guest/guest_cpu.h"
@@ -66,10 +66,9 @@ static long long read_value(const struct quantity *quantity, const char *text)
 
 static struct setting find_setting(const xmlNode *primitive, const struct quantity *quantity)
 {
-	const xmlNode *set = xml_child(primitive, "instance_attributes");
 	struct setting found = { 0 };
 
-	for (; set; set = xml_next(set, "instance_attributes")) {
+	xml_each (set, primitive, "instance_attributes") {
 		const xmlNode *pair = xml_child(set, "nvpair");
 
 		while (pair && !xml_is(pair, "name", quantity->name))
@@ -89,28 +88,23 @@ static long long find_live_maximum(const char *running, const struct quantity *q
 {
 	struct domain_size size = { 0 };
 	const xmlNode *element;
-	xmlChar *content;
-	xmlDoc *document;
-	long long maximum;
 
 	if (!running || domain_size_parse(running, strlen(running), &size) < 0)
 		return 0;
 	if (quantity == &memory)
 		return size.memory * MIB;
-	document = xml_read(running, strlen(running));
-	element = xml_child(xmlDocGetRootElement(document), "vcpu");
-	content = element ? xmlNodeGetContent(element) : NULL;
-	maximum = content ? atoll((const char *)content) : 1;
-	xmlFree(content);
-	xmlFreeDoc(document);
-	return maximum;
+	element = xml_child(
+		xmlDocGetRootElement(arena_own_xml(xml_read(running, strlen(running)))), "vcpu");
+	return element ? atoll(xml_text(element)) : 1;
 }
 
 /* libvirt unplugs only the vCPUs that were declared hotpluggable when the VM started. */
 static long long find_live_minimum(const char *running, const struct quantity *quantity)
 {
-	xmlDoc *document = running && quantity == &cpus ? xml_read(running, strlen(running)) : NULL;
-	const xmlNode *domain = document ? xmlDocGetRootElement(document) : NULL;
+	xmlDoc *document = running && quantity == &cpus
+				   ? arena_own_xml(xml_read(running, strlen(running)))
+				   : NULL;
+	const xmlNode *domain = xmlDocGetRootElement(document);
 	struct domain_size size = { 0 };
 
 	if (domain && hypervisor_of_domain(domain) != &hypervisor_xen &&
@@ -118,14 +112,13 @@ static long long find_live_minimum(const char *running, const struct quantity *q
 		xml_each (vcpu, xml_child(domain, "vcpus"), "vcpu")
 			size.cpus -= xml_is(vcpu, "enabled", "yes") &&
 				     xml_is(vcpu, "hotpluggable", "yes");
-	xmlFreeDoc(document);
 	return size.cpus;
 }
 
 /* True if the amount can be applied without a restart of the VM. */
 static bool fits_live(const struct guest *guest, const struct quantity *quantity, long long wanted)
 {
-	auto_free char *xml = guest_running_xml(guest);
+	const char *xml = guest_running_xml(guest);
 
 	return !xml || (wanted <= find_live_maximum(xml, quantity) &&
 			       wanted >= find_live_minimum(xml, quantity));
@@ -224,19 +217,16 @@ static void break_lines(xmlNode *domain)
 }
 
 /* Moves a newly added <currentMemory> to its usual place below <memory>. */
-static char *format_definition(const char *text)
+static const char *format_definition(const char *text)
 {
-	xmlDoc *document = xml_read(text, strlen(text));
+	xmlDoc *document = arena_own_xml(xml_read(text, strlen(text)));
 	xmlNode *domain = xmlDocGetRootElement(document);
 	xmlNode *size = xml_child(domain, "memory"), *current = xml_child(domain, "currentMemory");
-	char *ret;
 
 	if (size && current && current == domain->last)
 		xmlAddNextSibling(size, current);
 	break_lines(domain);
-	ret = xml_write(document);
-	xmlFreeDoc(document);
-	return ret;
+	return arena_own(xml_write(document));
 }
 
 /* Writes the new amount into the definition that all hosts will get. */
@@ -250,18 +240,13 @@ static enum exit_code change_definition(
 	if (domain_size_change(text, strlen(text), is_memory ? wanted / 1024 : 0,
 		    is_memory ? 0 : (long)wanted, &changed, &why) < 0)
 		return cli_error(0, NULL, "cannot change '%s': %s", change->guest.file, why);
-	free(change->definition);
-	change->definition = format_definition(changed);
-	free(changed);
+	change->definition = format_definition(arena_own(changed));
 	return EXIT_OK;
 }
 
-static const char *format_amount(char ret[24], const struct quantity *quantity, long long amount)
+static const char *format_amount(const struct quantity *quantity, long long amount)
 {
-	if (quantity == &memory)
-		return format_bytes(ret, amount);
-	snprintf(ret, 24, "%lld", amount);
-	return ret;
+	return quantity == &memory ? format_size(amount) : arena_printf("%lld", amount);
 }
 
 /* libvirt would leave the new vCPUs of a pinned VM unpinned. */
@@ -276,19 +261,18 @@ static bool needs_repinning(
 static void plan_size(struct change *change, const struct quantity *quantity,
 	const struct setting *setting, long long current, long long wanted)
 {
-	auto_free char *xml = guest_running_xml(&change->guest);
+	const char *xml = guest_running_xml(&change->guest);
 	long long maximum = find_live_maximum(xml, quantity);
 	bool running = xml, fits = fits_live(&change->guest, quantity, wanted);
 	bool needs_room = quantity == &memory && wanted >= current && running && fits &&
 			  !setting->has_rule &&
 			  memory_is_enforced(xmlDocGetRootElement(change->guest.cib));
-	char old[24], new[24], limit[24];
-	const char *transition, *value = arena_printf(quantity == &memory ? "%lldM" : "%lld",
-					quantity == &memory ? wanted / MIB : wanted);
+	const char *limit = format_amount(quantity, maximum);
+	const char *transition = change_format_transition(
+		format_amount(quantity, current), format_amount(quantity, wanted));
+	const char *value = arena_printf(quantity == &memory ? "%lldM" : "%lld",
+		quantity == &memory ? wanted / MIB : wanted);
 
-	format_amount(old, quantity, current);
-	format_amount(new, quantity, wanted);
-	format_amount(limit, quantity, maximum);
 	if (needs_room)
 		plan_room(change, wanted);
 	if (fits && setting->nvpair)
@@ -299,7 +283,6 @@ static void plan_size(struct change *change, const struct quantity *quantity,
 		plan_setting(change, setting, NULL);
 	if (!setting->has_rule && !needs_room)
 		plan_utilization(change, quantity, wanted);
-	transition = change_format_transition(old, new);
 	if (fits)
 		change_describe(change, quantity->name, "%s %s", transition,
 			running ? "now" : "at its next start");
@@ -324,7 +307,7 @@ static void plan_size(struct change *change, const struct quantity *quantity,
 static bool is_done(const struct guest *guest, const struct quantity *quantity,
 	const struct setting *setting, long long wanted)
 {
-	auto_free char *xml = guest_running_xml(guest);
+	const char *xml = guest_running_xml(guest);
 
 	if (!guest_definitions_match(guest))
 		return false;
@@ -404,11 +387,10 @@ enum exit_code change_size(struct change *change, const struct change_request *r
 	long long current = setting.nvpair ? setting.value : defined;
 	enum exit_code code = EXIT_OK;
 	struct words lines = { 0 };
-	char text[24];
 
 	if (wanted == current && is_done(guest, quantity, &setting, wanted)) {
-		change_describe(change, quantity->name, "has %s already",
-			format_amount(text, quantity, current));
+		change_describe(
+			change, quantity->name, "has %s already", format_amount(quantity, current));
 		return EXIT_OK;
 	}
 	if (wanted > current)

@@ -29,13 +29,13 @@
 #include "remote/plan_run.h"
 #include "remote/volume_hold.h"
 #include "storage/restic.h"
+#include "storage/restore_place.h"
 #include "storage/saved_memory.h"
 #include "verbs/restore/restore_backup.h"
 #include "verbs/restore/restore_context.h"
 #include "verbs/restore/restore_create.h"
 #include "verbs/restore/restore_domain.h"
 #include "verbs/restore/restore_firmware.h"
-#include "verbs/restore/restore_place.h"
 #include "verbs/restore/restore_restic.h"
 #include "verbs/restore/restore_targets.h"
 #include "verbs/restore/restore_use.h"
@@ -185,12 +185,12 @@ static enum exit_code place_disks(struct restore *restore, char *const words[])
 
 static enum exit_code check_places(struct restore *restore)
 {
-	char image[PATH_MAX + 64], why[REASON_MAX];
+	char why[REASON_MAX];
 
 	for (int i = 0; i < restore->guest.count; i++) {
 		const struct guest_xml_disk *disk = &restore->guest.disks[i];
+		const char *image = restore_name_image(restore, disk->name);
 
-		restore_name_image(restore, disk->name, image);
 		if ((restore->must_stop && disk->block
 				    ? restore_place_check_size(disk, image, why)
 				    : restore_place_check(disk, image, restore->replace, why)) < 0)
@@ -278,16 +278,17 @@ static int write_disk(struct restore *restore, int number)
 {
 	const struct guest_xml_disk *disk = &restore->guest.disks[number];
 	const char *label = arena_printf("%s: disk %s", restore->guest.name, disk->name);
-	char image[PATH_MAX + 64], why[REASON_MAX];
-	int fd = restore_place_open(disk, why), r = fd;
+	char why[REASON_MAX];
+	int fd = restore_place_open(disk, restore->proofs[number], why), r = fd;
 
-	restore_name_image(restore, disk->name, image);
 	if (fd >= 0 && disk->block && mark_disks(restore) != EXIT_OK)
 		return -EIO;
 	if (fd >= 0)
-		r = restic_options.repository ? restore_restic_write(&restore->guest, number, fd,
-							restore->is_created, why)
-					      : restore_place_write(disk, fd, image, label, why);
+		r = restic_options.repository
+			    ? restore_restic_write(
+				      &restore->guest, number, fd, restore->is_created, why)
+			    : restore_place_write(disk, fd, restore_name_image(restore, disk->name),
+				      label, why);
 	if (r < 0)
 		cli_error(0, NULL, "cannot write '%s': %s", disk->place, why);
 	return r;
@@ -490,7 +491,6 @@ static enum exit_code run_restore(char *const operands[], const struct deadline 
 	if (code == EXIT_OK)
 		code = restore_guest(&restore);
 	restore_restic_close();
-	free(restore.text);
 	return code;
 }
 

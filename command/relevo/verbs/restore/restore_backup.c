@@ -15,26 +15,24 @@
 #include "guest/image.h"
 #include "storage/backup_manifest.h"
 #include "storage/restic.h"
-#include "verbs/restore/restore_place.h"
+#include "storage/restore_place.h"
 #include "verbs/restore/restore_restic.h"
 
-void restore_name_image(const struct restore *restore, const char *disk, char ret[PATH_MAX + 64])
+const char *restore_name_image(const struct restore *restore, const char *disk)
 {
-	snprintf(ret, PATH_MAX + 64, "%s/%s.qcow2", restore->directory, disk);
+	return arena_printf("%s/%s.qcow2", restore->directory, disk);
 }
 
 /* Keeps only the disks that have an image. */
 static enum exit_code find_images(struct restore *restore, bool needs_all)
 {
 	struct guest_xml *guest = &restore->guest;
-	char path[PATH_MAX + 64];
 	int count = 0;
 
 	for (int i = 0; i < guest->count; i++) {
 		const struct guest_xml_disk *disk = &guest->disks[i];
 
-		restore_name_image(restore, disk->name, path);
-		if (access(path, R_OK) == 0) {
+		if (access(restore_name_image(restore, disk->name), R_OK) == 0) {
 			guest->disks[count++] = *disk;
 		} else if (needs_all && !disk->read_only) {
 			return cli_error(0,
@@ -54,7 +52,7 @@ enum exit_code restore_read_backup(struct restore *restore, const char *director
 {
 	const char *missing = image_missing_program(), *end;
 	auto_close int directory_fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	char path[PATH_MAX + 64];
+	const char *path;
 
 	if (missing)
 		return cli_error(0, NULL, "there is no %s", missing);
@@ -67,10 +65,10 @@ enum exit_code restore_read_backup(struct restore *restore, const char *director
 	if (backup_manifest_check(restore->directory) != EXIT_OK)
 		return EXIT_REFUSED;
 	/* The file is domain.xml if it names a TPM path, which an older relevo would not find. */
-	snprintf(path, sizeof(path), "%s/domain.xml", restore->directory);
+	path = arena_printf("%s/domain.xml", restore->directory);
 	if (access(path, F_OK) < 0)
-		snprintf(path, sizeof(path), "%s/guest.xml", restore->directory);
-	restore->text = file_text(path, DOMAIN_XML_MAX, &restore->size);
+		path = arena_printf("%s/guest.xml", restore->directory);
+	restore->text = arena_own(file_text(path, DOMAIN_XML_MAX, &restore->size));
 	if (!restore->text)
 		return cli_error(errno, "name the directory that relevo backup has printed",
 			"'%s' is not a backup: cannot read '%s'", directory, path);
@@ -109,7 +107,6 @@ static int check_listed(const struct restore *restore, char why[REASON_MAX])
 
 static int verify_directory(const struct restore *restore, char why[REASON_MAX])
 {
-	char image[PATH_MAX + 64];
 	bool has_device = false;
 	int r;
 
@@ -120,10 +117,9 @@ static int verify_directory(const struct restore *restore, char why[REASON_MAX])
 	r = image_check_sums(restore->directory, why);
 	if (r == 0)
 		r = check_listed(restore, why);
-	for (int i = 0; r == 0 && i < restore->guest.count; i++) {
-		restore_name_image(restore, restore->guest.disks[i].name, image);
-		r = restore_check_image(image, has_device, why);
-	}
+	for (int i = 0; r == 0 && i < restore->guest.count; i++)
+		r = restore_check_image(
+			restore_name_image(restore, restore->guest.disks[i].name), has_device, why);
 	return r;
 }
 

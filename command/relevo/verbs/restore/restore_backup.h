@@ -12,7 +12,7 @@
 /* `needs_all` refuses a backup that lacks the image of a writable disk. */
 enum exit_code restore_read_backup(struct restore *restore, const char *directory, bool needs_all);
 
-void restore_name_image(const struct restore *restore, const char *disk, char ret[PATH_MAX + 64]);
+const char *restore_name_image(const struct restore *restore, const char *disk);
 
 /* This reads all images completely, so it comes after the other checks. */
 enum exit_code restore_verify_backup(const struct restore *restore);

@@ -14,16 +14,18 @@
 #include "guest/storage_users.h"
 #include "relocate/disk_rewrite.h"
 #include "storage/backup_files.h"
+#include "storage/overwrite_proof.h"
 
 struct restore {
 	char directory[PATH_MAX];
-	char *text; /* the domain XML in the backup */
+	const char *text; /* the domain XML in the backup */
 	size_t size;
 	struct backup_files files;
 	struct words omitted, omitted_paths; /* its writable disks without an image */
 	struct guest_xml requested; /* the VM according to the backup and the command line */
 	struct guest_xml guest;     /* the VM as it will be restored */
-	const struct hypervisor *hypervisor; /* of this host */
+	const struct overwrite_proof *proofs[GUEST_XML_DISKS]; /* for the disks of `guest` */
+	const struct hypervisor *hypervisor;                   /* of this host */
 	struct storage_users users;
 	const struct storage_user *original; /* the VM as the backup defines it */
 	const struct storage_user *present;  /* the VM as it is defined now, or NULL */

@@ -24,6 +24,7 @@
 #include "remote/disk_places.h"
 #include "storage/backup_files.h"
 #include "storage/backup_manifest.h"
+#include "storage/storage.h"
 
 struct create_options create_options;
 
@@ -65,7 +66,7 @@ static const char *find_old_directory(const struct restore *restore)
 	for (int i = restore->requested.count - 1; i >= 0; i--) {
 		const char *path = restore->requested.disks[i].place;
 
-		if (*path != '/' || strncmp(path, "/dev/", strlen("/dev/")) == 0)
+		if (*path != '/' || storage_is_device(path))
 			return NULL;
 		directory = arena_printf("%.*s", (int)(strrchr(path, '/') - path), path);
 		if (access(directory, F_OK) < 0)
@@ -103,7 +104,7 @@ bool restore_create_is_needed(const struct restore *restore)
 
 		if (disk->explicit_path)
 			return false;
-		is_on_drbd |= strncmp(disk->place, "/dev/drbd", strlen("/dev/drbd")) == 0;
+		is_on_drbd |= storage_is_replicated(disk->place);
 		has_old_disk |= access(disk->place, F_OK) == 0;
 	}
 	if (was_interrupted(restore))

@@ -13,6 +13,9 @@
 #include "base/deadline.h"
 #include "base/file.h"
 #include "base/helper.h"
+#include "base/xml.h"
+#include "cli/arena.h"
+#include "guest/vm_needs.h"
 #include "libvirt/virt_xml.h"
 #include "verbs/restore/restore_xen.h"
 
@@ -93,24 +96,6 @@ static int call_helper_with_xml(const struct restore *restore, const char *actio
 	return r;
 }
 
-struct missing {
-	const struct restore *restore;
-	char what[64], path[PATH_MAX];
-};
-
-/*
- * Records the first file that the VM needs to start, and that neither the host nor the backup has.
- */
-static void find_missing(const struct domain_rest *rest, void *data)
-{
-	struct missing *missing = data;
-
-	if (!rest->needed || *missing->what || access(rest->path, F_OK) == 0)
-		return;
-	memcpy(missing->what, rest->what, sizeof(missing->what));
-	snprintf(missing->path, sizeof(missing->path), "%s", rest->path);
-}
-
 /* A VM that cannot start here may still be defined, so that the administrator can edit it. */
 static enum exit_code check_definition(const struct restore *restore)
 {
@@ -132,18 +117,20 @@ enum exit_code restore_check_start(const struct restore *restore)
 {
 	static const char hint[] = "--stopped restores it without a start";
 	const char *name = restore->guest.name;
-	struct missing missing = { .what = "" };
+	const xmlNode *domain =
+		xmlDocGetRootElement(arena_own_xml(xml_read(restore->text, restore->size)));
 	struct answer answer;
 
 	if (restore->is_clustered)
 		return EXIT_OK;
 	if (restore_check_hypervisor(restore) != EXIT_OK)
 		return EXIT_REFUSED;
-	if (!restore->stays_stopped)
-		domain_backup_rest(restore->text, restore->size, find_missing, &missing);
-	if (*missing.what)
-		return cli_error(0, hint, "guest '%s' cannot start here: there is no '%s' (its %s)",
-			name, missing.path, missing.what);
+	for (const struct vm_need *need = vm_needs_of_domain(domain, restore->hypervisor->uri).list;
+		need && !restore->stays_stopped; need = need->next)
+		if (need->classes == NEED_UNMANAGED && access(need->name, F_OK) < 0)
+			return cli_error(0, hint,
+				"guest '%s' cannot start here: there is no '%s' (its %s)", name,
+				need->name, need->detail);
 	if (call_helper_with_xml(
 		    restore, "check", &restore->guest, restore->is_copy, true, &answer) == 0)
 		return EXIT_OK;

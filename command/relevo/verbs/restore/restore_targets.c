@@ -5,7 +5,6 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
@@ -15,12 +14,11 @@
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/words.h"
-#include "cluster/allow_list.h"
 #include "guest/image.h"
 #include "guest/storage_users.h"
 #include "storage/backup_files.h"
-#include "storage/disk_openers.h"
-#include "storage/storage_access.h"
+#include "storage/overwrite_proof.h"
+#include "storage/storage.h"
 #include "verbs/restore/restore_match.h"
 
 /* Linux's devices.txt */
@@ -144,33 +142,19 @@ static bool is_allowed(const struct restore *restore, const struct storage_use *
 	return disk->explicit_path || restore_is_same_disk(restore, disk->name, own);
 }
 
-static bool is_file_of_backup(const char *path)
-{
-	auto_free char *real = realpath(path, NULL);
-	const char *name = real ? strrchr(real, '/') + 1 : NULL;
-	struct backup_files files;
-	auto_close int directory_fd = -1;
-
-	if (name)
-		directory_fd = open(arena_printf("%.*s", (int)(name - real), real),
-			O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (directory_fd < 0)
-		return false;
-	backup_files_read(directory_fd, &files);
-	return *files.uuid && files.has_sums && words_contain(&files.names, name);
-}
-
-static const xmlNode *find_resource(const struct restore *restore)
-{
-	return restore->is_clustered ? cib_find_primitive(restore->users.cib, restore->resource)
-				     : NULL;
-}
-
-/* A write that storage_find_remote_use() asks about. `disk` is NULL for firmware. */
+/* A write that overwrite_prove() asks about. `disk` is NULL for firmware. */
 struct target {
 	const struct restore *restore;
+	enum storage_role role;
 	const struct guest_xml_disk *disk;
 };
+
+static bool is_obstacle(const struct storage_use *use, const void *data)
+{
+	const struct target *target = data;
+
+	return !is_allowed(target->restore, use, target->role, target->disk);
+}
 
 static bool is_obstacle_elsewhere(const struct storage_use *use, const void *data)
 {
@@ -182,46 +166,41 @@ static bool is_obstacle_elsewhere(const struct storage_use *use, const void *dat
 		(*user->resource && strcmp(user->resource, restore->resource) == 0))
 		return false;
 	/* Each host has its own volumes below DRBD. Those of this host were checked. */
-	if (user->source == STORAGE_BY_DRBD && strncmp(use->path, "/dev/", strlen("/dev/")) == 0)
+	if (user->source == STORAGE_BY_DRBD && storage_is_device(use->path))
 		return false;
 	return !target->disk || !may_ignore_user(restore, use, target->disk);
 }
 
-/* The disks of a VM with failover are the same on its other hosts, whatever they are on. */
-static const struct storage_use *find_use_elsewhere(
-	const struct restore *restore, const char *path, const struct guest_xml_disk *disk)
+static const struct overwrite_proof *prove(
+	const struct target *target, const char *what, const char *path)
 {
-	const xmlNode *vm = find_resource(restore);
-	bool is_shared = vm && disk && is_present_disk(restore, disk) && !allow_list_local_host(vm);
+	const struct restore *restore = target->restore;
+	const struct guest_xml_disk *disk = target->disk;
+	bool is_own = disk && is_present_disk(restore, disk);
 
-	if (!is_shared && access(path, F_OK) < 0)
-		return NULL;
-	return storage_find_remote_use(&restore->users, path, is_shared, is_obstacle_elsewhere,
-		&(struct target){ restore, disk });
+	return overwrite_prove(&(struct overwrite_request){
+		.path = path,
+		.what = what,
+		.hint = disk ? arena_printf("%s=PLACE restores it elsewhere", disk->name)
+			     : "give each VM its own",
+		.users = &restore->users,
+		.vm = is_own && restore->is_clustered
+			      ? cib_find_primitive(restore->users.cib, restore->resource)
+			      : NULL,
+		.self = restore->self,
+		.may_be_open = !disk || (is_own && restore->must_stop),
+		.is_obstacle = is_obstacle,
+		.is_obstacle_elsewhere = is_obstacle_elsewhere,
+		.data = target,
+	});
 }
 
-static enum exit_code check_unused(const struct restore *restore, const char *what,
-	const char *path, enum storage_role role, const struct guest_xml_disk *disk)
+/* For the files of the firmware. The path may be empty. */
+static enum exit_code check_unused(
+	const struct restore *restore, const char *what, const char *path, enum storage_role role)
 {
-	const struct storage_use *use = NULL;
-	const char *hint = disk ? arena_printf("%s=PLACE restores it elsewhere", disk->name)
-				: "give each VM its own";
-
-	if (!*path)
-		return EXIT_OK;
-	while ((use = storage_next_use(restore->users.hosts, path, use)))
-		if (!is_allowed(restore, use, role, disk))
-			return cli_error(0, hint, "cannot restore %s to '%s': %s uses '%s'%s%s",
-				what, path, use->user->title, use->path,
-				*use->target ? " for its disk " : "", use->target);
-	use = find_use_elsewhere(restore, path, disk);
-	if (use)
-		return cli_error(0, hint, "cannot restore %s to '%s': %s on '%s' uses '%s'", what,
-			path, use->user->title, use->user->host->places.host, use->path);
-	if (is_file_of_backup(path))
-		return cli_error(
-			0, hint, "cannot restore %s to '%s': it is part of a backup", what, path);
-	return EXIT_OK;
+	return !*path || prove(&(struct target){ restore, role, NULL }, what, path) ? EXIT_OK
+										    : EXIT_REFUSED;
 }
 
 static const struct storage_user *find_unknown_guest(const struct storage_users *users)
@@ -295,28 +274,17 @@ static enum exit_code refuse_unread(
 		disk->place, restore->present->title);
 }
 
-static enum exit_code check_disk(const struct restore *restore, const struct guest_xml_disk *disk)
+static enum exit_code check_disk(struct restore *restore, int number)
 {
+	const struct guest_xml_disk *disk = &restore->guest.disks[number];
 	const char *what = arena_printf("disk '%s'", disk->name), *doubt;
-	const char *opener,
-		*obstacle = find_resource(restore) && is_present_disk(restore, disk)
-				    ? storage_access_check_writer(
-					      find_resource(restore), restore->self, disk->place)
-				    : NULL;
 	struct stat info;
 	bool exists =
 		stat(disk->place, &info) == 0 && (S_ISREG(info.st_mode) || S_ISBLK(info.st_mode));
-	bool must_be_closed = exists && !(restore->must_stop && is_present_disk(restore, disk));
 
-	if (obstacle)
-		return cli_error(
-			0, NULL, "cannot restore %s to '%s': %s", what, disk->place, obstacle);
-	opener = must_be_closed ? disk_find_opener(disk->place) : NULL;
-	if (opener)
-		return cli_error(0,
-			strncmp(opener, "Xen", 3) == 0 ? "xl list shows its name" : NULL,
-			"cannot restore %s to '%s': %s uses it", what, disk->place, opener);
-	if (check_unused(restore, what, disk->place, STORAGE_DISK, disk) != EXIT_OK)
+	restore->proofs[number] =
+		prove(&(struct target){ restore, STORAGE_DISK, disk }, what, disk->place);
+	if (!restore->proofs[number])
 		return EXIT_REFUSED;
 	if (!is_chosen(restore, disk) && is_unread(restore, disk))
 		return refuse_unread(restore, disk);
@@ -362,7 +330,7 @@ static enum exit_code check_firmware_owner(const struct restore *restore)
 		restore->present->title, restore->present->uuid, restore->guest.uuid);
 }
 
-enum exit_code restore_check_targets(const struct restore *restore)
+enum exit_code restore_check_targets(struct restore *restore)
 {
 	const struct domain_firmware *firmware = &restore->guest.firmware;
 	enum exit_code code = check_omitted_disks(restore);
@@ -370,15 +338,15 @@ enum exit_code restore_check_targets(const struct restore *restore)
 	const char *name;
 
 	for (int i = 0; code == EXIT_OK && i < restore->guest.count; i++)
-		code = check_disk(restore, &restore->guest.disks[i]);
+		code = check_disk(restore, i);
 	if (code == EXIT_OK)
 		code = check_unused(
-			restore, "the UEFI variables", firmware->variables, STORAGE_FIRMWARE, NULL);
+			restore, "the UEFI variables", firmware->variables, STORAGE_FIRMWARE);
 	for (int i = 0; code == EXIT_OK && domain_firmware_tpm_file(firmware, i, &name, path); i++)
-		code = check_unused(restore, "the TPM", path, STORAGE_FIRMWARE, NULL);
+		code = check_unused(restore, "the TPM", path, STORAGE_FIRMWARE);
 	if (code == EXIT_OK && (*firmware->variables || *firmware->tpm))
-		code = check_unused(restore, "the firmware store", restore->firmware_store,
-			STORAGE_STORE, NULL);
+		code = check_unused(
+			restore, "the firmware store", restore->firmware_store, STORAGE_STORE);
 	return code == EXIT_OK ? check_firmware_owner(restore) : code;
 }
 

@@ -12,8 +12,9 @@
 /* Sends each disk to its match among the VM's present disks, unless the user has chosen a place. */
 void restore_map_targets(struct restore *restore);
 
-/* Refuses a target that others use, or that exists and is not proven to be this VM's. */
-enum exit_code restore_check_targets(const struct restore *restore);
+/* Refuses a target that others use, or that exists and is not proven to be this VM's. Sets
+ * `proofs`. */
+enum exit_code restore_check_targets(struct restore *restore);
 
 /* Reports how the VM's disks differ from those in the backup. */
 void restore_report_targets(const struct restore *restore);

@@ -101,9 +101,9 @@ enum exit_code restore_check_cluster(struct restore *restore, const struct deadl
 	if (restore->is_clustered)
 		r = cluster_read(CLUSTER_MONITOR, deadline, &document, why);
 	if (restore->is_clustered && r == 0) {
-		stopped = status_stays_stopped(monitor_status(document), restore->resource);
+		stopped = status_stays_stopped(
+			monitor_status(arena_own_xml(document)), restore->resource);
 		restore->runs = *status_active_node(monitor_status(document), restore->resource);
-		xmlFreeDoc(document);
 	}
 	if (r < 0 && is_cluster_host(restore) && may_be_resource(restore))
 		return cli_error(0, "start Pacemaker here, or restore a copy with --name",

@@ -13,9 +13,11 @@
 #include "cli/message.h"
 #include "cluster/cluster_tools.h"
 #include "drbd/device_writer.h"
+#include "guest/guest_parts.h"
 #include "guest/hypervisor.h"
 #include "guest/shared_volumes.h"
 #include "remote/volume_hold.h"
+#include "storage/storage.h"
 #include "verbs/restore/restore_match.h"
 #include "verbs/restore/restore_targets.h"
 #include "verbs/restore/restore_use.h"
@@ -23,9 +25,9 @@
 #define LVM_TIMEOUT_MS 60000
 #define CIB_TIMEOUT_MS 60000
 
-static bool is_below(const char *path, const char *directory)
+static bool is_plain_device(const char *path)
 {
-	return strncmp(path, directory, strlen(directory)) == 0;
+	return storage_is_device(path) && !storage_is_replicated(path);
 }
 
 /* An inactive volume has no device, so a file would be created under its name. */
@@ -36,8 +38,8 @@ static enum exit_code check_target(const struct restore *restore, const struct g
 	struct deadline deadline = deadline_in(LVM_TIMEOUT_MS);
 	char uuid[37], why[REASON_MAX];
 
-	if (!is_below(disk->place, "/dev/") || is_below(disk->place, "/dev/shm/") ||
-		is_below(disk->place, "/dev/drbd"))
+	if (!is_plain_device(disk->place) ||
+		strncmp(disk->place, "/dev/shm/", strlen("/dev/shm/")) == 0)
 		return EXIT_OK;
 	if (shared_volumes_find_vm(disk->place, &deadline, uuid, why) < 0)
 		return cli_error(0, hint, "cannot tell whose volume '%s' is: %s", disk->place, why);
@@ -56,7 +58,7 @@ static enum exit_code check_target(const struct restore *restore, const struct g
 static bool uses_devices(const struct storage_user *user)
 {
 	for (const struct storage_use *use = user->uses; use; use = use->next)
-		if (is_below(use->path, "/dev/") && !is_below(use->path, "/dev/drbd"))
+		if (is_plain_device(use->path))
 			return true;
 	return false;
 }
@@ -71,8 +73,7 @@ static struct held_storage read_resource(const struct restore *restore)
 {
 	const xmlNode *primitive = cib_find_primitive(restore->users.cib, restore->resource);
 	struct held_storage storage = {
-		.group = uses_devices(restore->present) ? cib_parameter(primitive, "volume_group")
-							: "",
+		.group = uses_devices(restore->present) ? guest_resource_group(primitive) : "",
 		.is_xen = hypervisor_of_uri(hypervisor_resource_uri(primitive)) == &hypervisor_xen,
 	};
 

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/xml.h"
+#include "cli/arena.h"
 #include "cli/xml_edit.h"
 #include "guest/hypervisor.h"
 #include "guest/xen.h"
@@ -34,10 +35,9 @@ enum exit_code restore_xen_check_stopped(
 
 enum exit_code restore_check_hypervisor(const struct restore *restore)
 {
-	xmlDoc *document = xml_read(restore->text, restore->size);
+	xmlDoc *document = arena_own_xml(xml_read(restore->text, restore->size));
 	const struct hypervisor *own = hypervisor_of_domain(xmlDocGetRootElement(document));
 
-	xmlFreeDoc(document);
 	if (own == restore->hypervisor)
 		return EXIT_OK;
 	return cli_error(0, "create the VM with relevo add, and restore it in place",

@@ -3,16 +3,11 @@
  * relevo rollback: copies this host's snapshot onto the VM's devices, through DRBD. The snapshot
  * does not change by that, so the command can be repeated on any host of the VM.
  */
-#include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
-#include "base/cleanup.h"
 #include "base/state.h"
 #include "base/xml.h"
-#include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/prompt.h"
 #include "cli/subcommand.h"
@@ -20,14 +15,11 @@
 #include "cluster/data_records.h"
 #include "cluster/node_status.h"
 #include "cluster/resource_status.h"
-#include "drbd/device_writer.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
 #include "relocate/disk_rewrite.h"
 #include "remote/plan_run.h"
 #include "remote/volume_hold.h"
-#include "storage/disk_copy.h"
-#include "storage/disk_openers.h"
 #include "storage/saved_memory.h"
 #include "storage/vm_snapshot.h"
 #include "verbs/rollback/rollback_definition.h"
@@ -62,6 +54,7 @@ struct rollback {
 	struct snapshot_record record;
 	struct snapshot_parts parts;     /* those that the snapshot has */
 	struct words disks, later_disks; /* their names, and those of the others */
+	const struct rollback_proof *proof;
 	struct plan definition;
 	struct disk_rewrite rewrite;
 };
@@ -77,7 +70,6 @@ static enum exit_code read_locked(
 		plan_lock(&(struct plan){
 			.subject = guest->id, .self = guest->self, .hosts = guest->all }) < 0)
 		return EXIT_REFUSED;
-	guest_free(guest);
 	again = deadline_in(cli_options.timeout);
 	code = guest_read_online(guest, name, &again);
 	return code == EXIT_OK ? vm_snapshot_check_guest(guest) : code;
@@ -98,8 +90,9 @@ static enum exit_code find_snapshot(struct rollback *rollback)
 	if (rollback->host < 0)
 		return cli_error(0, arena_printf("run the command on %s", guest->hosts[0]),
 			"this host does not have the disks of '%s'", guest->name);
-	if (vm_snapshot_find_parts(guest, parts) != EXIT_OK ||
-		vm_snapshot_find_sources(guest, rollback->host, rollback->record, parts) != EXIT_OK)
+	rollback->proof =
+		vm_snapshot_prove_rollback(guest, rollback->host, rollback->record, parts);
+	if (!rollback->proof)
 		return EXIT_REFUSED;
 	for (int i = 0; i < parts->count; i++) {
 		bool is_saved = parts->each[i].source;
@@ -144,93 +137,33 @@ static enum exit_code confirm(const struct rollback *rollback)
 	return cli_confirm(role_options.yes, name, stdout);
 }
 
-/* With `to` -1 it only reads. DRBD's internal metadata lies beyond the size of the device. */
-static enum exit_code copy_part(
-	const struct rollback *rollback, const struct snapshot_part *part, int to)
-{
-	struct disk_copy copy = { .label = arena_printf("%s: %s%s", rollback->guest.name,
-					  to < 0 ? "reading the snapshot of " : "",
-					  vm_snapshot_title(part)),
-		.to = to,
-		.size = disk_device_size(part->device),
-		.compares = to >= 0 };
-	auto_close int from = open(part->source, O_RDONLY | O_CLOEXEC);
-	int r = from < 0 ? -errno : 0;
-
-	copy.from = from;
-	if (r == 0)
-		r = copy.size > 0 ? disk_copy_run(&copy) : -ENODEV;
-	if (r == 0)
-		return EXIT_OK;
-	if (from < 0 || copy.has_read_error)
-		return cli_error(-r, "try the VM's other host", "cannot read the snapshot '%s'",
-			part->source);
-	return cli_error(-r, NULL, "cannot write '%s'", part->device);
-}
-
-static enum exit_code read_snapshot(const struct rollback *rollback)
-{
-	enum exit_code code = EXIT_OK;
-
-	for (int i = 0; i < rollback->parts.count && code == EXIT_OK; i++)
-		code = copy_part(rollback, &rollback->parts.each[i], -1);
-	return code;
-}
-
 static enum exit_code hold_disks(const struct guest *guest)
 {
 	struct hold_replicas replicas = hold_replicas_of(guest->primitive);
 	struct deadline deadline;
 	char why[REASON_MAX];
 	xmlDoc *monitor;
-	bool is_stopped;
 
-	if (volume_hold_begin(guest->id, guest->uuid,
-		    cib_parameter(guest->primitive, "volume_group"), &replicas) != EXIT_OK)
+	if (volume_hold_begin(guest->id, guest->uuid, guest_resource_group(guest->primitive),
+		    &replicas) != EXIT_OK)
 		return EXIT_REFUSED;
 	deadline = deadline_in(cli_options.timeout);
 	if (cluster_read(CLUSTER_MONITOR, &deadline, &monitor, why) < 0)
 		return cli_error(
 			0, NULL, "cannot tell whether '%s' is stopped: %s", guest->name, why);
-	is_stopped = status_stays_stopped(monitor_status(monitor), guest->id);
-	xmlFreeDoc(monitor);
-	if (!is_stopped)
+	if (!status_stays_stopped(monitor_status(arena_own_xml(monitor)), guest->id))
 		return cli_error(0, NULL, "someone has started '%s' meanwhile", guest->name);
 	return volume_hold_activate(guest->name);
 }
 
-/* O_EXCL fails for a mounted device, but QEMU and Xen do not open theirs exclusively. */
-static int open_device(const char *device)
+/* Runs once all devices are open, and before the first is written. */
+static enum exit_code begin_writing(void *data)
 {
-	const char *user = disk_find_opener(device);
-	int fd;
-
-	if (user) {
-		cli_error(0, NULL, "cannot write '%s': %s uses it", device, user);
-		return -1;
-	}
-	device_writer_claim(device);
-	fd = open(device, O_RDWR | O_EXCL | O_CLOEXEC);
-	if (fd < 0)
-		cli_error(errno, NULL, "cannot write '%s'", device);
-	return fd;
-}
-
-/* All devices are open before the first is written. */
-static enum exit_code write_parts(struct rollback *rollback)
-{
+	struct rollback *rollback = data;
 	const struct guest *guest = &rollback->guest;
-	int fds[ARRAY_SIZE(rollback->parts.each)], count = 0;
-	enum exit_code code = EXIT_REFUSED;
+	enum exit_code code =
+		saved_memory_set_aside(guest->uri, guest->domain, guest->id, cli_options.timeout);
 
-	for (; count < rollback->parts.count; count++) {
-		fds[count] = open_device(rollback->parts.each[count].device);
-		if (fds[count] < 0)
-			break;
-	}
-	if (count == rollback->parts.count)
-		code = saved_memory_set_aside(
-			guest->uri, guest->domain, guest->id, cli_options.timeout);
 	if (code == EXIT_OK)
 		code = disk_rewrite_mark(&rollback->rewrite, &rollback->disks);
 	/* This comes first, so that a host that is lost during the copy has it. */
@@ -238,11 +171,6 @@ static enum exit_code write_parts(struct rollback *rollback)
 		code = plan_run(&rollback->definition);
 	if (code == EXIT_OK && rollback->definition.steps)
 		disk_rewrite_note(&rollback->rewrite, NOTE_DEFINED);
-	for (int i = 0; i < count; i++) {
-		if (code == EXIT_OK)
-			code = copy_part(rollback, &rollback->parts.each[i], fds[i]);
-		close(fds[i]);
-	}
 	return code;
 }
 
@@ -289,16 +217,16 @@ static enum exit_code prepare(struct rollback *rollback)
 static enum exit_code roll_back(struct rollback *rollback)
 {
 	bool is_running = *rollback->guest.on;
-	enum exit_code code = is_running ? read_snapshot(rollback) : EXIT_OK;
+	enum exit_code code = is_running ? vm_snapshot_read(rollback->proof) : EXIT_OK;
 
 	if (code == EXIT_OK)
 		code = disk_rewrite_stop(&rollback->rewrite);
 	if (code == EXIT_OK)
 		code = hold_disks(&rollback->guest);
 	if (code == EXIT_OK && !is_running)
-		code = read_snapshot(rollback);
+		code = vm_snapshot_read(rollback->proof);
 	if (code == EXIT_OK)
-		code = write_parts(rollback);
+		code = vm_snapshot_roll_back(rollback->proof, begin_writing, rollback);
 	return disk_rewrite_end(&rollback->rewrite, code, !options.stopped);
 }
 
@@ -316,7 +244,6 @@ static enum exit_code run_rollback(char *const operands[], const struct deadline
 		cli_report(name,
 			"rolled back%s. The snapshot stays until: relevo snapshot %s --delete",
 			rollback.rewrite.starts ? "" : ", and stopped", name);
-	guest_free(&rollback.guest);
 	return code;
 }
 

@@ -11,10 +11,12 @@
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/xml_edit.h"
+#include "guest/guest.h"
 #include "guest/guest_check.h"
 #include "guest/guest_memory.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_xml.h"
+#include "guest/vm_definition.h"
 #include "storage/vm_snapshot.h"
 
 #define KEEP_HINT "--keep-definition rolls back only the data"
@@ -25,8 +27,7 @@ static bool keep_later_disks(const struct guest *guest, xmlDoc *saved)
 	xmlNode *devices = xml_child(xmlDocGetRootElement(saved), "devices");
 	bool has_any = false;
 
-	for (const struct guest_disk *disk = guest->disk; disk < guest->disk + guest->disks;
-		disk++) {
+	guest_each_disk (disk, guest) {
 		xmlNode *copy;
 
 		if (disk->read_only || guest_disk_element(saved, NULL, disk->path))
@@ -54,13 +55,10 @@ static bool renew_generation(xmlNode *domain)
 /* A writable disk of the saved definition that the VM no longer has at that path, or NULL. */
 static const char *find_moved_disk(const struct guest *guest, const xmlNode *domain)
 {
-	xml_each (disk, xml_child(domain, "devices"), "disk") {
-		const char *path = xml_get(xml_child(disk, "source"), "dev");
-
-		if (*path && !xml_child(disk, "readonly") &&
-			!guest_disk_element(guest->xml, NULL, path))
-			return path;
-	}
+	vm_each_disk (disk, domain)
+		if (disk.is_block && !xml_child(disk.element, "readonly") &&
+			!guest_disk_element(guest->xml, NULL, disk.path))
+			return disk.path;
 	return NULL;
 }
 
@@ -116,13 +114,10 @@ enum exit_code rollback_plan_definition(
 	const char *path = vm_snapshot_definition(guest->uuid, time);
 	size_t size;
 	auto_free char *text = file_text(path, DOMAIN_XML_MAX, &size);
-	xmlDoc *saved = text ? xml_read(text, size) : NULL;
-	enum exit_code code;
+	xmlDoc *saved = text ? arena_own_xml(xml_read(text, size)) : NULL;
 
 	if (!saved)
 		return cli_error(text ? EBADMSG : errno, "try its other host; " KEEP_HINT,
 			"cannot read the saved definition '%s'", path);
-	code = plan_saved(plan, guest, arena_printf("%s", text), saved);
-	xmlFreeDoc(saved);
-	return code;
+	return plan_saved(plan, guest, arena_printf("%s", text), saved);
 }

@@ -8,24 +8,21 @@
 #include <string.h>
 #include <time.h>
 
-#include "base/cleanup.h"
 #include "base/state.h"
 #include "cib/cib.h"
-#include "cib/constraint_lookup.h"
 #include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/subcommand.h"
 #include "cluster/data_records.h"
 #include "guest/drbd/drbd_edit.h"
 #include "guest/firmware_store.h"
+#include "guest/guest.h"
 #include "guest/guest_firmware.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
-#include "guest/guest_steps.h"
 #include "guest/hypervisor.h"
 #include "remote/operation.h"
 #include "remote/plan_run.h"
-#include "storage/storage_proof.h"
 #include "storage/vm_snapshot.h"
 #include "verbs/snapshot/snapshot_check.h"
 #include "verbs/subcommands.h"
@@ -71,30 +68,10 @@ static struct commands delete_record(const struct guest *guest)
 	return commands;
 }
 
-static struct commands delete_volumes(const struct guest *guest)
-{
-	return shell_command("relevo_delete_vm_snapshot %s " SNAPSHOT_DIRECTORY, guest->uuid);
-}
-
-/* While a disk is incomplete, the snapshot may be the only good copy, and a new one would be bad.
- */
-static void require_settled(struct plan *plan, const struct guest *guest)
-{
-	struct commands checks = shell_command("relevo_check_cib_lacks %s %s",
-		arena_printf("//rsc_location[@rsc='%s'][starts-with(@id,'" CONSTRAINT_INCOMPLETE
-			     "')]",
-			guest->id),
-		"a restore or a rollback has not finished (relevo status shows how to finish it)");
-
-	plan_add_check(plan, guest->self, "the snapshot cannot be changed", checks)->needs_locks =
-		true;
-	proof_require_same_guest(plan, guest);
-}
-
 static struct commands await_firmware(const struct guest *guest)
 {
 	const char *store = cib_parameter(guest->primitive, "firmware_store"), *tpm;
-	auto_free char *running = guest_running_xml(guest);
+	const char *running = guest_running_xml(guest);
 	struct domain_firmware firmware;
 	struct commands commands = { 0 };
 	char path[PATH_MAX];
@@ -136,32 +113,11 @@ static struct commands plan_pause(struct plan *plan, const struct guest *guest,
 	return step->undo;
 }
 
-static void plan_volumes(struct plan *plan, const struct guest *guest,
-	const struct snapshot_parts *parts, long long now)
-{
-	struct guest_steps steps = { 0 };
-	struct words counted = { 0 };
-
-	for (const struct snapshot_part *part = parts->each; part < parts->each + parts->count;
-		part++) {
-		words_add(&counted, part->written);
-		for (int i = 0; i < guest->count; i++)
-			shell_add(&steps.run[i], "relevo_create_vm_snapshot %s %s %s %lld",
-				guest->uuid, part->origin[i]->path,
-				basename(vm_snapshot_volume(part->origin[i], now)),
-				snapshot_full_size(&guest->facts[i], part->origin[i]));
-	}
-	plan_add_step(plan, guest->all, "relevo_note_writes %s %p", guest->uuid, &counted)->title =
-		"checking the disks";
-	guest_plan_steps(plan, guest, &steps, "creating the LVM snapshots", false);
-	plan_add_step(plan, guest->all, "relevo_check_no_writes %s %p", guest->uuid, &counted)
-		->title = "checking that they are of one instant";
-}
-
 static void plan_snapshot(struct plan *plan, const struct guest *guest,
 	const struct snapshot_parts *parts, long long now)
 {
-	struct plan_step *step = plan_add_commands(plan, guest->all, delete_volumes(guest));
+	struct plan_step *step =
+		plan_add_commands(plan, guest->all, vm_snapshot_prove_deletion(plan, guest));
 	struct commands resume = { 0 };
 
 	step->undo = step->run;
@@ -172,7 +128,7 @@ static void plan_snapshot(struct plan *plan, const struct guest *guest,
 		"%s%s", guest->text, guest->text[strlen(guest->text) - 1] == '\n' ? "" : "\n");
 	if (*guest->on)
 		resume = plan_pause(plan, guest, parts, now);
-	plan_volumes(plan, guest, parts, now);
+	vm_snapshot_plan_volumes(plan, guest, parts, now);
 	if (*guest->on)
 		plan_add_commands(plan, guest->on, resume)->title = "resuming the VM";
 	step = plan_add_step(plan, guest->all, "relevo_flush_lvm");
@@ -190,13 +146,11 @@ static void plan_snapshot(struct plan *plan, const struct guest *guest,
 static void describe_snapshot(const struct guest *guest, const struct snapshot_parts *parts)
 {
 	long long bytes = 0;
-	char size[24];
 
 	for (int i = 0; i < parts->count; i++)
-		bytes += snapshot_full_size(guest->facts, parts->each[i].origin[0]);
+		bytes += vm_snapshot_size(guest->facts, parts->each[i].origin[0]);
 	printf("The snapshot of %s reserves %s on %s. Writes are slower until you delete it.\n",
-		guest->name, format_bytes(size, bytes),
-		words_join(words_split(guest->all), " and on "));
+		guest->name, format_size(bytes), words_join(words_split(guest->all), " and on "));
 	if (*guest->on)
 		printf("%s will be paused for a few seconds.\n", guest->name);
 }
@@ -221,7 +175,6 @@ static enum exit_code create_snapshot(struct plan *plan, const struct guest *gue
 		snapshot_check(plan, guest, &parts) != EXIT_OK || plan_verify(plan) != EXIT_OK)
 		return EXIT_REFUSED;
 	words_add(&plan->operation->notes, arena_printf("%lld", now));
-	require_settled(plan, guest);
 	plan_snapshot(plan, guest, &parts, now);
 	if (!plan_options.print)
 		describe_snapshot(guest, &parts);
@@ -235,8 +188,8 @@ static enum exit_code create_snapshot(struct plan *plan, const struct guest *gue
 static bool has_volumes(const struct guest *guest)
 {
 	for (int i = 0; i < guest->count; i++)
-		for (int j = 0; j < guest->facts[i].volumes; j++)
-			if (vm_snapshot_has_tag(guest, &guest->facts[i].volume[j]))
+		guest_each_volume (volume, &guest->facts[i])
+			if (vm_snapshot_has_tag(guest, volume))
 				return true;
 	return false;
 }
@@ -253,9 +206,8 @@ static enum exit_code delete_snapshot(struct plan *plan, const struct guest *gue
 		cli_report(guest->name, "has no snapshot");
 		return EXIT_OK;
 	}
-	require_settled(plan, guest);
 	plan_add_commands(plan, guest->self, delete_record(guest))->no_rollback = true;
-	step = plan_add_commands(plan, guest->all, delete_volumes(guest));
+	step = plan_add_commands(plan, guest->all, vm_snapshot_prove_deletion(plan, guest));
 	step->title = "deleting the LVM snapshots";
 	if (!plan_options.print)
 		printf("%s keeps its present data, and loses the snapshot of %s.\n", guest->name,
@@ -280,7 +232,6 @@ static enum exit_code run_snapshot(char *const operands[], const struct deadline
 		code = options.deletes ? delete_snapshot(&plan, &guest)
 				       : create_snapshot(&plan, &guest);
 	}
-	guest_free(&guest);
 	return code;
 }
 

@@ -4,23 +4,16 @@
 
 #include <string.h>
 
-#include "base/cleanup.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/format.h"
+#include "guest/guest.h"
 #include "guest/guest_firmware.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
-
-/* Each chunk of 64 KiB needs 16 bytes of metadata, and the header and the ends need four chunks. */
-long long snapshot_full_size(const struct host_facts *facts, const struct host_volume *origin)
-{
-	const struct host_group *group = host_find_group(facts, origin->group);
-	long long extent = group && group->extent > 0 ? group->extent : 1;
-
-	return (origin->size + origin->size / 4096 + (256 << 10) + extent - 1) / extent * extent;
-}
+#include "guest/vm_definition.h"
+#include "storage/vm_snapshot.h"
 
 /* The leftovers of an interrupted command are deleted first. */
 static enum exit_code check_space(const struct guest *guest, int host,
@@ -28,38 +21,28 @@ static enum exit_code check_space(const struct guest *guest, int host,
 {
 	const struct host_facts *facts = &guest->facts[host];
 	long long needed = 0, free_bytes = group->free_bytes;
-	char one[24], other[24];
 
 	for (int i = 0; i < parts->count; i++)
 		if (strcmp(parts->each[i].origin[host]->group, group->name) == 0)
-			needed += snapshot_full_size(facts, parts->each[i].origin[host]);
-	for (int i = 0; i < facts->volumes; i++)
-		if (strcmp(facts->volume[i].group, group->name) == 0 &&
-			vm_snapshot_has_tag(guest, &facts->volume[i]))
-			free_bytes += facts->volume[i].size;
+			needed += vm_snapshot_size(facts, parts->each[i].origin[host]);
+	guest_each_volume (volume, facts)
+		if (strcmp(volume->group, group->name) == 0 && vm_snapshot_has_tag(guest, volume))
+			free_bytes += volume->size;
 	if (needed <= free_bytes)
 		return EXIT_OK;
 	return cli_error(0, "a smaller one could overflow; extend the group, or use relevo backup",
 		"a snapshot of '%s' needs %s in the volume group '%s' on %s, which has %s free",
-		guest->name, format_bytes(one, needed), group->name, facts->host,
-		format_bytes(other, free_bytes));
+		guest->name, format_size(needed), group->name, facts->host,
+		format_size(free_bytes));
 }
 
 static bool runs_with_other_disks(const struct guest *guest)
 {
-	auto_free char *text = guest_running_xml(guest);
-	xmlDoc *running = text ? xml_read(text, strlen(text)) : NULL;
-	bool found = false;
-
-	xml_each (disk, xml_child(xmlDocGetRootElement(running), "devices"), "disk") {
-		const xmlNode *source = xml_child(disk, "source");
-
-		if (source && !xml_child(disk, "readonly"))
-			found |= !guest_disk_element(guest->xml, NULL,
-				xml_get(source, *xml_get(source, "dev") ? "dev" : "file"));
-	}
-	xmlFreeDoc(running);
-	return found;
+	vm_each_disk (disk, xmlDocGetRootElement(guest_running(guest)))
+		if (disk.source && !xml_child(disk.element, "readonly") &&
+			!guest_disk_element(guest->xml, NULL, disk.path))
+			return true;
+	return false;
 }
 
 static enum exit_code check_guest(const struct guest *guest)

@@ -12,7 +12,4 @@
 enum exit_code snapshot_check(
 	struct plan *plan, const struct guest *guest, const struct snapshot_parts *parts);
 
-/* The bytes with which the snapshot of a volume cannot overflow. */
-long long snapshot_full_size(const struct host_facts *facts, const struct host_volume *origin);
-
 #endif

@@ -152,7 +152,7 @@ static void describe_resource(const struct verify *verify, int mirror)
 	const char *hosts = plan_host_list(cluster, cluster_mirror_nodes(cluster, mirror));
 	struct plan plan = { 0 };
 	struct replicas replicas;
-	char size[24], duration[64];
+	char duration[64];
 
 	if (verify_find_replicas(verify, mirror, &replicas) < 0) {
 		cli_report(replicas.resource, "cannot be verified now: %s", replicas.why);
@@ -163,7 +163,7 @@ static void describe_resource(const struct verify *verify, int mirror)
 		plan_print(&plan, stdout);
 	} else {
 		cli_print_line(stdout, "  %s: %s on %s, about %s", replicas.resource,
-			format_bytes(size, replicas.total_size), hosts,
+			format_size(replicas.total_size), hosts,
 			format_age(replicas.total_size / options.rate + 1, duration,
 				sizeof(duration)));
 	}
@@ -171,11 +171,9 @@ static void describe_resource(const struct verify *verify, int mirror)
 
 static enum exit_code confirm_and_verify(const struct verify *verify)
 {
-	char rate[24];
-
 	if (!plan_options.print)
 		printf("The replicas are compared at up to %s/s. No data is changed.\n",
-			format_bytes(rate, options.rate));
+			format_size(options.rate));
 	for (int i = 0;
 		i < verify->query.cluster.mirrors && (plan_options.print || !plan_options.yes); i++)
 		if (verify->is_chosen[i])

@@ -18,6 +18,7 @@
 #include "cli/prompt.h"
 #include "cli/words.h"
 #include "cluster/cluster_state.h"
+#include "cluster/host_lookup.h"
 #include "drbd/drbd.h"
 #include "guest/drbd/drbd_config.h"
 #include "remote/plan.h"
@@ -297,7 +298,7 @@ enum exit_code verify_overwrite(const struct verify *verify, const char *name)
 	const struct cluster_state *cluster = &verify->query.cluster;
 	struct repair *repairs = arena_alloc((size_t)cluster->mirrors * sizeof(*repairs));
 	struct plan printed = { 0 }; /* it has no comparison, and so reads the sources in a step */
-	int node = plan_find_node(cluster, name), count = 0;
+	int node = host_require_node(cluster, name), count = 0;
 
 	if (node < 0)
 		return EXIT_REFUSED;

@@ -10,7 +10,6 @@
 #include <time.h>
 
 #include "base/log.h"
-#include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/message.h"
 #include "cli/words.h"
@@ -65,20 +64,19 @@ static void print_verdict(const struct verdict *verdict)
 {
 	const struct comparison *result = &verdict->comparison;
 	const char *resource = verdict->replicas.resource;
-	char size[24];
 
 	if (result->different_bytes)
 		cli_print_line(stdout, "%s: the replicas differ in %s%s, first at byte %lld",
 			resource, result->is_partial || verdict->has_failed ? "at least " : "",
-			format_bytes(size, result->different_bytes), result->first_difference);
+			format_size(result->different_bytes), result->first_difference);
 	if (result->undecided_bytes)
 		cli_print_line(stdout,
 			"%s: undecided: %s differed at every read, but kept being rewritten",
-			resource, format_bytes(size, result->undecided_bytes));
+			resource, format_size(result->undecided_bytes));
 	if (judge_verdict(verdict) == VERIFY_EQUAL)
 		cli_print_line(stdout,
 			"%s: the replicas are equal (%s; blocks that were being rewritten: %lld)",
-			resource, format_bytes(size, verdict->replicas.total_size),
+			resource, format_size(verdict->replicas.total_size),
 			result->rewritten_blocks);
 }
 
@@ -88,14 +86,11 @@ void verdict_record(const struct verify *verify, int mirror, struct verdict *ver
 	struct verify_record record = { .result = judge_verdict(verdict),
 		.time = time(NULL),
 		.kib = (verdict->comparison.different_bytes + 1023) / 1024,
-		.host = "" };
+		.host = words_join(unreadable, ",") };
 	char why[REASON_MAX];
 
 	if (record.result == VERIFY_NEVER)
 		return;
-	for (int i = 0; i < unreadable->count; i++)
-		record.host =
-			arena_printf("%s%s%s", record.host, i ? "," : "", unreadable->word[i]);
 	if (verify_record_write(verify->query.cluster.mirror[mirror].primitive, record, why) == 0)
 		return;
 	cli_error(

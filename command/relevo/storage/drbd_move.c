@@ -1,18 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * change_move: moves a disk on DRBD to another volume group while its VM runs, first on the
+ * drbd_move: moves a disk on DRBD to another volume group while its VM runs, first on the
  * Secondary and then on the Primary. Each host gets new volumes, which its peer resynchronizes. An
  * LVM tag marks the old volumes until they are removed.
  */
-#include "verbs/change/change_move.h"
+#include "storage/drbd_move.h"
 
 #include <stdbool.h>
 #include <string.h>
 
-#include "base/cleanup.h"
 #include "base/host_name.h"
 #include "cli/arena.h"
-#include "cli/format.h"
 #include "cli/message.h"
 #include "cli/words.h"
 #include "drbd/drbd.h"
@@ -26,8 +24,12 @@
 #include "remote/shell.h"
 #include "remote/volume.h"
 #include "storage/replica_proof.h"
+#include "storage/storage_kind.h"
 #include "storage/storage_proof.h"
-#include "verbs/change/change_context.h"
+
+struct move_request {
+	const char *disk, *group;
+};
 
 /* One volume of a replica, with its old and new location. */
 struct volume_move {
@@ -50,11 +52,10 @@ static const char *path_in_group(const char *path, const char *group)
 static const struct host_volume *find_old_volume(
 	const struct host_facts *facts, const char *configured, const char *path, const char *tag)
 {
-	for (int i = 0; i < facts->volumes; i++)
-		if (strcmp(strrchr(facts->volume[i].path, '/'), strrchr(path, '/')) == 0 &&
-			!volume_same(facts->volume[i].path, path) &&
-			strstr(facts->volume[i].tags, tag))
-			return &facts->volume[i];
+	guest_each_volume (volume, facts)
+		if (strcmp(strrchr(volume->path, '/'), strrchr(path, '/')) == 0 &&
+			!volume_same(volume->path, path) && strstr(volume->tags, tag))
+			return volume;
 	return volume_same(configured, path) ? NULL : host_find_volume(facts, configured);
 }
 
@@ -72,32 +73,27 @@ static enum exit_code check_groups_local(const struct guest *guest, const struct
 }
 
 static enum exit_code prepare_volume_move(const struct guest *guest,
-	const struct change_request *request, const struct host_facts *facts,
-	const char *configured, const char *tag, struct volume_move *ret)
+	const struct move_request *request, const struct host_facts *facts, const char *configured,
+	const char *tag, struct volume_move *ret)
 {
-	const struct host_group *group = host_find_group(facts, request->argument);
+	const struct host_group *group = host_find_group(facts, request->group);
 	const char *suffix = arena_printf(".%s" TARGET_SUFFIX, request->disk);
-	auto_free char *base_tag = guest_tag(guest->name);
 	const struct host_volume *target;
-	char text[24];
 
 	*ret = (struct volume_move){ .configured = configured,
-		.tag = arena_printf("%s%s", base_tag, suffix),
-		.path = path_in_group(configured, request->argument) };
+		.tag = guest_tag(guest, suffix),
+		.path = path_in_group(configured, request->group) };
 	if (!group)
 		return cli_error(0, "vgcreate makes one", "there is no volume group '%s' on '%s'",
-			request->argument, facts->host);
+			request->group, facts->host);
 	if (!ret->path)
 		return cli_error(
 			0, NULL, "'%s' on '%s' is not an LVM volume", configured, facts->host);
 	ret->old = find_old_volume(facts, configured, ret->path, tag);
-	if (ret->old && host_find_snapshot(facts, ret->old))
-		return cli_error(0, host_snapshot_hint(host_find_snapshot(facts, ret->old)),
-			"'%s' on '%s' would be lost, because it is a snapshot of '%s'",
-			host_find_snapshot(facts, ret->old)->path, facts->host, ret->old->path);
 	if (!ret->old)
 		return EXIT_OK;
-	if (check_groups_local(guest, facts, ret->old, group->name) != EXIT_OK)
+	if (proof_check_no_snapshot(facts, ret->old, ret->old->path) != EXIT_OK ||
+		check_groups_local(guest, facts, ret->old, group->name) != EXIT_OK)
 		return EXIT_REFUSED;
 	target = host_find_volume(facts, ret->path);
 	ret->is_configured = volume_same(configured, ret->path);
@@ -109,11 +105,8 @@ static enum exit_code prepare_volume_move(const struct guest *guest,
 			ret->path, facts->host);
 	if (drbd_check_sectors(facts, ret->old->group, facts, group->name) != EXIT_OK)
 		return EXIT_REFUSED;
-	if (ret->old->size > group->free_bytes)
-		return cli_error(0, "vgextend gives it another disk",
-			"volume group '%s' on '%s' lacks %s", request->argument, facts->host,
-			format_bytes(text, ret->old->size - group->free_bytes));
-	return EXIT_OK;
+	return guest_check_space(
+		facts, group->name, ret->old->size, "vgextend gives it another disk");
 }
 
 /* Extends a step so that it creates the new volume, unless an interrupted run has done so. */
@@ -135,11 +128,11 @@ static void plan_new_volume(
  * Moves one replica: DRBD switches to new volumes, the peer resynchronizes them, and then the old
  * volumes are removed. Each step can be repeated.
  */
-static void plan_replica(struct change *change, const struct change_request *request,
+static void plan_replica(struct disk_change *change, const struct move_request *request,
 	const struct drbd_replica *replica, const struct volume_move moves[2], const char *tag,
 	const struct replica_proof *proof)
 {
-	struct plan *plan = &change->plan;
+	struct plan *plan = change->plan;
 	const char *host = replica->host->host,
 		   *disk = moves[0].old ? moves[0].path : moves[0].configured;
 	const char *volume = arena_printf("%s/%d", replica->mirror, replica->number);
@@ -149,7 +142,7 @@ static void plan_replica(struct change *change, const struct change_request *req
 	for (int i = 0; i < 2; i++) {
 		if (!moves[i].old)
 			continue;
-		plan_new_volume(step, &moves[i], request->argument, tag);
+		plan_new_volume(step, &moves[i], request->group, tag);
 		if (strstr(moves[i].old->tags, tag))
 			step->no_rollback = true; /* the new volumes may already have data */
 		words_add(&replacements, moves[i].configured);
@@ -174,8 +167,8 @@ static void plan_replica(struct change *change, const struct change_request *req
 /* True if an interrupted run has tagged an old volume on this host. */
 static bool is_interrupted(const struct host_facts *facts, const char *tag)
 {
-	for (int i = 0; i < facts->volumes; i++)
-		if (strstr(facts->volume[i].tags, tag))
+	guest_each_volume (volume, facts)
+		if (strstr(volume->tags, tag))
 			return true;
 	return false;
 }
@@ -187,16 +180,15 @@ static bool is_replica_of(const struct drbd_replica *replica, const char *resour
 }
 
 /* Proves the replicas from which `replica` is resynchronized. `earlier` is for the previous one. */
-static const struct replica_proof *prove_sources(struct change *change,
+static const struct replica_proof *prove_sources(struct disk_change *change,
 	const struct drbd_replica *replica, const char *tag, const struct replica_proof *earlier)
 {
-	const struct guest *guest = &change->guest;
+	const struct guest *guest = change->guest;
 	enum replica_purpose purpose = REPLICA_MOVE_VOLUME;
 	struct replica_request request;
 	struct words sources = { 0 };
 
-	for (const struct drbd_replica *other = guest->replica;
-		other < guest->replica + guest->replicas; other++) {
+	guest_each_replica (other, guest) {
 		if (is_interrupted(other->host, tag))
 			purpose = REPLICA_RESUME_VOLUME;
 		if (other != replica && is_replica_of(other, replica->mirror, replica->number))
@@ -204,26 +196,26 @@ static const struct replica_proof *prove_sources(struct change *change,
 	}
 	request = replica_request_for(guest, purpose, replica->mirror, words_join(&sources, " "));
 	request.earlier = earlier;
-	return replica_prove(&change->plan, &request);
+	return replica_prove(change->plan, &request);
 }
 
 /* Plans the move of a replica if it needs one, and then replaces the previous replica's proof. */
-static enum exit_code move_replica(struct change *change, const struct change_request *request,
+static enum exit_code move_replica(struct disk_change *change, const struct move_request *request,
 	const struct drbd_replica *replica, const char *tag, const struct replica_proof **proof)
 {
 	const struct host_volume *meta = host_find_volume(replica->host, replica->meta);
-	int host = (int)(replica->host - change->guest.facts);
+	int host = (int)(replica->host - change->guest->facts);
 	struct volume_move moves[2] = { 0 };
 	enum exit_code code = prepare_volume_move(
-		&change->guest, request, replica->host, replica->backing, tag, &moves[0]);
+		change->guest, request, replica->host, replica->backing, tag, &moves[0]);
 
-	if (code == EXIT_OK && meta && !guest_has_volume(&change->guest, host, meta))
+	if (code == EXIT_OK && meta && !guest_has_volume(change->guest, host, meta))
 		return cli_error(0, "give this resource its own metadata volume first",
 			"'%s' on '%s' also holds the metadata of other DRBD resources",
 			replica->meta, replica->host->host);
 	if (code == EXIT_OK && *replica->meta)
 		code = prepare_volume_move(
-			&change->guest, request, replica->host, replica->meta, tag, &moves[1]);
+			change->guest, request, replica->host, replica->meta, tag, &moves[1]);
 	if (code != EXIT_OK || (!moves[0].old && !moves[1].old))
 		return code;
 	*proof = prove_sources(change, replica, tag, *proof);
@@ -250,30 +242,22 @@ static enum turn find_turn(
 	return host_name_equal(facts->host, guest->on) ? TURN_PRIMARY : TURN_SECONDARY;
 }
 
-enum exit_code change_move(struct change *change, const struct change_request *request)
+enum exit_code drbd_move(struct disk_change *change, const struct guest_disk *disk,
+	const char *group, bool *ret_moves)
 {
-	const struct guest *guest = &change->guest;
-	const struct guest_disk *disk = guest_find_disk(guest, request->disk);
-	auto_free char *base_tag = guest_tag(guest->name);
-	const char *tag = arena_printf("%s.%s.moves", base_tag, request->disk);
+	const struct guest *guest = change->guest;
+	const struct move_request request = { disk->name, group };
+	const char *tag = guest_tag(guest, arena_printf(".%s.moves", disk->name));
 	const struct replica_proof *proof = NULL;
 	enum exit_code code = EXIT_OK;
 
-	if (!disk || disk->place != GUEST_ON_MIRROR)
-		return cli_error(
-			0, NULL, "'%s' has no disk '%s' on DRBD", guest->name, request->disk);
 	for (int i = 0; i < TURNS * guest->replicas && code == EXIT_OK; i++) {
 		const struct drbd_replica *replica = &guest->replica[i % guest->replicas];
 
 		if (is_replica_of(replica, disk->mirror, disk->number) &&
 			(int)find_turn(guest, replica, tag) == i / guest->replicas)
-			code = move_replica(change, request, replica, tag, &proof);
+			code = move_replica(change, &request, replica, tag, &proof);
 	}
-	if (code != EXIT_OK)
-		return code;
-	change_describe(change, disk->name,
-		!proof ? "is on %s already"
-		       : "moves to %s now, one site after the other. During each resync, the other site has the only UpToDate replica.",
-		request->argument);
-	return EXIT_OK;
+	*ret_moves = proof;
+	return code;
 }

@@ -4,7 +4,7 @@
  * the end. qemu-img gets the file or device through this process's descriptor, so that it follows
  * no symbolic link that another user has placed.
  */
-#include "verbs/restore/restore_place.h"
+#include "storage/restore_place.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -27,6 +27,7 @@
 #include "guest/guest_xml.h"
 #include "guest/image.h"
 #include "storage/disk_copy.h"
+#include "storage/overwrite_proof.h"
 
 #define UNFINISHED ".unfinished"
 
@@ -205,13 +206,16 @@ static int open_place(struct place *place)
 	return place->directory < 0 ? place->directory : create_temporary(place);
 }
 
-int restore_place_open(const struct guest_xml_disk *disk, char why[REASON_MAX])
+int restore_place_open(const struct guest_xml_disk *disk, const struct overwrite_proof *proof,
+	char why[REASON_MAX])
 {
 	struct place *place = &places[place_count];
 	int r;
 
 	*place = (struct place){ .disk = disk, .directory = -1, .fd = -1 };
 	place_count++;
+	if (!overwrite_is_proven(proof, disk->place))
+		return refuse(EPERM, why, "it is not proven to be unused");
 	r = open_place(place);
 	return r < 0 ? refuse(-r, why, NULL) : place->fd;
 }

@@ -10,6 +10,7 @@
 
 #include "base/log.h"
 #include "guest/guest_xml.h"
+#include "storage/overwrite_proof.h"
 
 /*
  * Checks the structure of an image, and with `read_data` that all its data can be decompressed.
@@ -33,7 +34,8 @@ int restore_place_check_size(
 void restore_place_catch_signals(void);
 
 /* Opens the device, or a temporary file next to the target. A descriptor, or -errno and why. */
-int restore_place_open(const struct guest_xml_disk *disk, char why[REASON_MAX]);
+int restore_place_open(const struct guest_xml_disk *disk, const struct overwrite_proof *proof,
+	char why[REASON_MAX]);
 
 /* Writes the image to that descriptor. 0, or -errno and why. */
 int restore_place_write(const struct guest_xml_disk *disk, int fd, const char *image,
