@@ -33,7 +33,6 @@ finds_host() { # ARGUMENT...
 	finds_host log HOST
 	finds_host serve www --address=192.0.2.100/24 --home=HOST --print
 	finds_host serve www --address=192.0.2.100/24 --hosts=kvm-01,HOST --print
-	#OTHERS
 }
 
 @test "a short name must fit one node, and this host is known by any spelling" {

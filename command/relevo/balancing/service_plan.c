@@ -17,7 +17,6 @@
 #include "remote/cib_steps.h"
 #include "remote/plan.h"
 #include "remote/plan_run.h"
-#include "remote/shell.h"
 
 static const char *find_resolver_failure(const struct service *service, const char *name)
 {

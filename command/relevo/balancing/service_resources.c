@@ -9,7 +9,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/cleanup.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"

@@ -14,6 +14,7 @@
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/cluster_tools.h"
+#include "cluster/host_lookup.h"
 #include "cluster/resource_status.h"
 #include "remote/plan_run.h"
 #include "remote/shell.h"
@@ -73,15 +74,7 @@ enum exit_code plan_check_host_count(node_set nodes)
 
 int plan_find_node(const struct cluster_state *cluster, const char *name)
 {
-	char names[NAME_LIST_MAX] = "";
-
-	for (int i = 0; i < cluster->nodes; i++) {
-		if (host_name_equal(cluster->node[i].name, name))
-			return i;
-		name_list_add(names, "there are ", cluster->node[i].name);
-	}
-	cli_error(0, names, "the cluster has no node '%s'", name);
-	return -1;
+	return host_require_node(cluster, name);
 }
 
 /*

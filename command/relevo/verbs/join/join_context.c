@@ -6,7 +6,6 @@
 
 #include "cib/cib.h"
 #include "cib/fence_devices.h"
-#include "cli/arena.h"
 
 struct join_options join_options;
 
@@ -60,13 +59,10 @@ static bool is_in_set(const struct join *join, const struct join_host *host, enu
 
 const char *join_names(const struct join *join, enum join_set set)
 {
-	const char *names = "";
+	struct words names = { 0 };
 
-	for (int i = 0; i < join->count; i++) {
-		const struct join_host *host = &join->host[i];
-
-		if (is_in_set(join, host, set))
-			names = arena_printf("%s%s%s", names, *names ? " " : "", host->name);
-	}
-	return names;
+	for (int i = 0; i < join->count; i++)
+		if (is_in_set(join, &join->host[i], set))
+			words_add(&names, join->host[i].name);
+	return words_join(&names, " ");
 }

@@ -77,14 +77,13 @@ static int rate_node_id(const struct join *join, const char *conf, const char *n
 		if (hosts[i].number == number)
 			return -1;
 	for (int i = 0; i < join->count; i++) {
-		size_t size;
-		const char *at = reply_part(join->host[i].reply, "numbers", &size),
-			   *end = at + size;
+		const struct words lines = reply_lines(join->host[i].reply, "numbers");
 
 		if (!join->host[i].is_node || join->host[i].is_new)
 			continue;
-		for (; at < end; at += strcspn(at, "\n") + 1)
-			if (sscanf(at, "%d %255s", &id, known) == 2 && id == number && rating >= 0)
+		for (int j = 0; j < lines.count; j++)
+			if (sscanf(lines.word[j], "%d %255s", &id, known) == 2 && id == number &&
+				rating >= 0)
 				rating = host_name_equal(known, name) ? 1 : -1;
 	}
 	return rating;

@@ -270,16 +270,8 @@ static enum exit_code inspect_disks(struct join *join)
 /* True if --overwrite names the disk. */
 static bool may_overwrite(const char *path)
 {
-	const char *list = join_options.overwrite, *at = list;
-
-	while (at && (at = strstr(at, path))) {
-		const char *end = at + strlen(path);
-
-		if ((at == list || at[-1] == ',') && (!*end || *end == ','))
-			return true;
-		at = end;
-	}
-	return false;
+	return join_options.overwrite &&
+	       strstr(arena_printf(",%s,", join_options.overwrite), arena_printf(",%s,", path));
 }
 
 /*

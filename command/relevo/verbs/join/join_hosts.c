@@ -11,7 +11,6 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/host_name.h"
 #include "cib/cib.h"
@@ -247,9 +246,8 @@ static enum exit_code check_cluster_conf(const struct join *join, const struct j
 }
 
 /* Parses a line of `ip -o addr`. Returns false for an address that is not permanent. */
-static bool read_address(const char *at, char ret[64])
+static bool read_address(const char *line, char ret[64])
 {
-	auto_free char *line = strndup(at, strcspn(at, "\n"));
 
 	if (strstr(line, " secondary ") || strstr(line, " temporary ") ||
 		strstr(line, " deprecated "))
@@ -261,13 +259,12 @@ static bool read_address(const char *at, char ret[64])
 /* Finds the host's address in a network. Returns false if it has none. */
 static bool find_address(const struct join_host *host, const struct prefix *network, char ret[256])
 {
-	size_t size;
-	const char *part = reply_part(host->reply, "addresses", &size), *end = part + size;
+	const struct words lines = reply_lines(host->reply, "addresses");
 	struct prefix prefix;
 	char text[64];
 
-	for (; part < end; part += strcspn(part, "\n") + 1)
-		if (read_address(part, text) && prefix_parse(text, &prefix) == 0 &&
+	for (int line = 0; line < lines.count; line++)
+		if (read_address(lines.word[line], text) && prefix_parse(text, &prefix) == 0 &&
 			prefix_contains(network, &prefix)) {
 			snprintf(ret, 256, "%.*s", (int)strcspn(text, "/"), text);
 			return true;
@@ -281,13 +278,12 @@ static bool find_address(const struct join_host *host, const struct prefix *netw
  */
 static bool find_network(const struct join *join, int skip, struct prefix *ret)
 {
-	size_t size;
-	const char *part = reply_part(join->local->reply, "addresses", &size), *end = part + size;
+	const struct words lines = reply_lines(join->local->reply, "addresses");
 	char text[64], own[256], other[256];
 
-	for (; part < end; part += strcspn(part, "\n") + 1) {
-		bool shared = read_address(part, text) && prefix_parse(text, ret) == 0 &&
-			      find_address(join->local, ret, own);
+	for (int line = 0; line < lines.count; line++) {
+		bool shared = read_address(lines.word[line], text) &&
+			      prefix_parse(text, ret) == 0 && find_address(join->local, ret, own);
 
 		for (int i = 0; i < join->count && shared; i++)
 			if (join->host[i].is_node && &join->host[i] != join->local)
@@ -334,15 +330,14 @@ static bool find_address_near(
 
 bool join_find_peer_address(const struct join *join, const char *own, char ret[256])
 {
-	size_t size;
-	const char *part = reply_part(join->local->reply, "addresses", &size), *end = part + size;
+	const struct words lines = reply_lines(join->local->reply, "addresses");
 	struct prefix network, address;
 	char text[64];
 
 	if (prefix_parse(own, &address) < 0)
 		return false;
-	for (; part < end; part += strcspn(part, "\n") + 1)
-		if (read_address(part, text) && prefix_parse(text, &network) == 0 &&
+	for (int line = 0; line < lines.count; line++)
+		if (read_address(lines.word[line], text) && prefix_parse(text, &network) == 0 &&
 			prefix_contains(&network, &address) &&
 			find_address(join->joining, &network, ret) && strcmp(ret, own) != 0)
 			return true;
@@ -436,17 +431,17 @@ static void find_second_link(struct join *join)
  */
 static enum exit_code find_own_link(struct join_host *host)
 {
-	size_t size;
-	const char *part = reply_part(host->reply, "addresses", &size), *end = part + size;
+	const struct words lines = reply_lines(host->reply, "addresses");
 	const char *uplink = read_line(host, "uplink");
 	char text[64], interface[64];
 	int best = -1;
 
-	for (; part < end; part += strcspn(part, "\n") + 1) {
+	for (int line = 0; line < lines.count; line++) {
 		struct prefix address;
 		int rank;
 
-		if (!read_address(part, text) || sscanf(part, "%*s %63s", interface) != 1 ||
+		if (!read_address(lines.word[line], text) ||
+			sscanf(lines.word[line], "%*s %63s", interface) != 1 ||
 			strncmp(text, "169.254.", 8) == 0)
 			continue;
 		text[strcspn(text, "/")] = '\0';

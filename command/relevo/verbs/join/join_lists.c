@@ -7,7 +7,6 @@
 #include "verbs/join/join_lists.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/deadline.h"

@@ -34,20 +34,16 @@
 #include "verbs/join/join_fence.h"
 #include "verbs/join/join_network.h"
 
-static const xmlNode *cib_root(const struct join *join)
-{
-	return xmlDocGetRootElement(join->cib);
-}
-
 static bool uses_sbd_disks(const struct join *join)
 {
-	return join_options.disk || (join->cib && fence_uses_pills(cib_root(join)));
+	return join_options.disk ||
+	       (join->cib && fence_uses_pills(xmlDocGetRootElement(join->cib)));
 }
 
 /* pacemaker-remoted exits on a node without sbd, unless a fence_watchdog device leaves it out. */
 static const char *find_remote_node(const struct join *join)
 {
-	const xmlNode *cib = cib_root(join), *resource = NULL;
+	const xmlNode *cib = xmlDocGetRootElement(join->cib), *resource = NULL;
 	const char *name = NULL;
 
 	while (cib && (resource = cib_next_primitive(cib, resource))) {
@@ -71,7 +67,8 @@ static bool has_third_vote(const struct join *join)
 /* True if Corosync on the joining host is a member, even if its Pacemaker is stopped. */
 static bool is_corosync_member(const struct join *join)
 {
-	for (const xmlNode *state = xml_child(xml_child(cib_root(join), "status"), "node_state");
+	for (const xmlNode *state = xml_child(
+		     xml_child(xmlDocGetRootElement(join->cib), "status"), "node_state");
 		state; state = xml_next(state, "node_state"))
 		if (xml_is(state, "uname", join->joining->name))
 			return cib_node_has_state(state, "in_ccm", "true");
@@ -118,9 +115,9 @@ static enum exit_code check_options(const struct join *join)
 enum exit_code join_choose_watchdog(struct join *join)
 {
 	struct join_watchdog *state = &join->watchdog;
-	long pending = join->cib ? watchdog_pending(cib_root(join)) : -1;
+	long pending = join->cib ? watchdog_pending(xmlDocGetRootElement(join->cib)) : -1;
 	bool may_ask = !plan_options.yes && !plan_options.print && isatty(STDIN_FILENO);
-	bool is_on = join->cib && fence_is_diskless(cib_root(join));
+	bool is_on = join->cib && fence_is_diskless(xmlDocGetRootElement(join->cib));
 	enum exit_code code = check_options(join);
 
 	if (code != EXIT_OK || uses_sbd_disks(join))
@@ -141,7 +138,7 @@ enum exit_code join_choose_watchdog(struct join *join)
 		/* A new fence device changes the levels, and every node needs its password. */
 		state->change.wanted = is_on;
 		state->is_chosen = is_on && (join_options.bmc || join_options.fence) &&
-				   watchdog_levels_exist(cib_root(join));
+				   watchdog_levels_exist(xmlDocGetRootElement(join->cib));
 		if (is_on && join_options.network)
 			state->is_chosen = true;
 	}
@@ -181,14 +178,16 @@ char *join_adjust_corosync_conf(struct join *join, char *conf)
 	if (!state->is_chosen)
 		return conf;
 	if (!seconds)
-		seconds = join->cib ? watchdog_kept_timeout(cib_root(join)) : WATCHDOG_LEAST_S;
+		seconds = join->cib ? watchdog_kept_timeout(xmlDocGetRootElement(join->cib))
+				    : WATCHDOG_LEAST_S;
 	change->timeouts = cluster_timeouts(NETWORK_UNCHANGED, seconds, conf);
 	if (state->was_on && watchdog_needs_quorumd(join->old_conf) &&
 		!watchdog_needs_quorumd(conf))
 		conf = corosync_conf_set(conf, "quorum.wait_for_all", NULL);
 	if (change->wanted)
 		conf = watchdog_add_to_corosync(conf, &change->timeouts);
-	else if (state->was_on || join->is_new_cluster || watchdog_pending(cib_root(join)) >= 0)
+	else if (state->was_on || join->is_new_cluster ||
+		 watchdog_pending(xmlDocGetRootElement(join->cib)) >= 0)
 		conf = watchdog_remove_from_corosync(conf);
 	state->changes_corosync = strcmp(before, conf) != 0;
 	return conf;
@@ -260,7 +259,8 @@ enum exit_code join_check_watchdog(struct join *join)
 	state->change.hosts = join_names(join, JOIN_NODES);
 	state->restarts =
 		state->is_chosen && !join->is_new_cluster &&
-		(state->changes_corosync || watchdog_pending(cib_root(join)) >= 0 ||
+		(state->changes_corosync ||
+			watchdog_pending(xmlDocGetRootElement(join->cib)) >= 0 ||
 			(state->was_on && (!wanted || join->changes_votes || join->is_resumed)));
 	for (int i = 0; i < join->count && code == EXIT_OK; i++) {
 		const struct join_host *host = &join->host[i];
@@ -282,7 +282,7 @@ enum exit_code join_check_watchdog(struct join *join)
 				host->name);
 	}
 	if (code == EXIT_OK && state->restarts)
-		code = watchdog_check_maintenance(cib_root(join));
+		code = watchdog_check_maintenance(xmlDocGetRootElement(join->cib));
 	return code;
 }
 
@@ -367,7 +367,7 @@ enum exit_code join_plan_watchdog_after(struct join *join)
 	if (state->is_chosen && state->change.wanted)
 		code = watchdog_plan_arm(&join->plan, &state->change, cib);
 	else if (state->change.wanted && join_adds_devices() &&
-		 watchdog_levels_exist(cib_root(join)))
+		 watchdog_levels_exist(xmlDocGetRootElement(join->cib)))
 		code = watchdog_plan_levels(&join->plan, cib);
 	if (state->restarts)
 		watchdog_plan_end(&join->plan);

@@ -508,7 +508,6 @@ static enum exit_code check_host(struct leave *leave, const struct deadline *dea
 static const char *write_corosync_conf(struct leave *leave)
 {
 	char *conf = strdup(leave->conf);
-	const char *copy;
 
 	if (leave->has_watchdog)
 		conf = watchdog_remove_from_corosync(conf);
@@ -522,10 +521,7 @@ static const char *write_corosync_conf(struct leave *leave)
 		NETWORK_UNCHANGED, watchdog_kept_timeout(xmlDocGetRootElement(leave->cib)), conf);
 	if (leave->watchdog.wanted)
 		conf = watchdog_add_to_corosync(conf, &leave->watchdog.timeouts);
-	conf = corosync_conf_finish(conf);
-	copy = arena_printf("%s", conf);
-	free(conf);
-	return copy;
+	return arena_own(corosync_conf_finish(conf));
 }
 
 /*
@@ -871,17 +867,10 @@ static void describe_plan(const struct leave *leave)
 		printf("%s%s", i == 0 ? "" : separator, leave->host[i]);
 	}
 	puts(leave->count == 1 ? " continues alone, without failover." : " remain.");
-	for (int i = 0; i < leave->count; i++) {
-		const struct words *names = &leave->shared[i].names;
-
-		if (!names->count)
-			continue;
-		printf("These DRBD resources will have their only replica on %s, until relevo join adds another host:",
-			leave->host[i]);
-		for (int j = 0; j < names->count; j++)
-			printf(" %s", names->word[j]);
-		putchar('\n');
-	}
+	for (int i = 0; i < leave->count; i++)
+		if (leave->shared[i].names.count)
+			printf("These DRBD resources will have their only replica on %s, until relevo join adds another host: %s\n",
+				leave->host[i], words_join(&leave->shared[i].names, " "));
 	if (leave->local_vms.count)
 		printf("These VMs have no failover, and leave the cluster with it; their disks stay there: %s\n",
 			words_join(&leave->local_vms, " "));
