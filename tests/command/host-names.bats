@@ -33,6 +33,11 @@ finds_host() { # ARGUMENT...
 	finds_host log HOST
 	finds_host serve www --address=192.0.2.100/24 --home=HOST --print
 	finds_host serve www --address=192.0.2.100/24 --hosts=kvm-01,HOST --print
+	finds_host move job HOST
+	finds_host drain HOST
+	finds_host drill cut HOST
+	finds_host add web --image=system.qcow2 --hosts=kvm-01,kvm-02 --home=HOST --print
+	finds_host add web --image=system.qcow2 --hosts=kvm-01,HOST --print
 }
 
 @test "a short name must fit one node, and this host is known by any spelling" {

@@ -14,7 +14,6 @@
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/cluster_tools.h"
-#include "cluster/host_lookup.h"
 #include "cluster/resource_status.h"
 #include "remote/plan_run.h"
 #include "remote/shell.h"
@@ -70,11 +69,6 @@ enum exit_code plan_check_hosts(int count)
 enum exit_code plan_check_host_count(node_set nodes)
 {
 	return plan_check_hosts(node_set_count(nodes));
-}
-
-int plan_find_node(const struct cluster_state *cluster, const char *name)
-{
-	return host_require_node(cluster, name);
 }
 
 /*

@@ -31,9 +31,6 @@ const char *plan_host_list(const struct cluster_state *cluster, node_set nodes);
 enum exit_code plan_check_hosts(int count);
 enum exit_code plan_check_host_count(node_set nodes);
 
-/* The number of the node that the user has named, or -1 after an error message. */
-int plan_find_node(const struct cluster_state *cluster, const char *name);
-
 /* The commands that enable or disable fencing. `cib` is NULL for a cluster that is yet to start. */
 struct commands plan_set_fencing(const xmlDoc *cib, bool is_enabled);
 
