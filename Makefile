@@ -116,7 +116,7 @@ $(daemons): $(B)/daemons/%: $(B)/obj/fence/daemons/%.o $(B)/agents.a
 $(handlers): $(B)/handlers/%: $(B)/obj/fence/handlers/%.o $(B)/agents.a
 $(commands): $(B)/command/%: $(B)/obj/command/%.o $(B)/lib.a
 $(units): $(B)/unit/%: $(B)/obj/tests/unit/%.o $(B)/lib.a
-$(B)/unit/guests: override LDLIBS += -Wl,--wrap=host_call_all # it asks no host
+$(B)/unit/guests $(B)/units: override LDLIBS += -Wl,--wrap=host_call_all # the unit guests asks no host
 $(units): override LDLIBS += -ldl # dlsym(), before glibc 2.34
 $(commands) $(daemons) $(units): override LDLIBS += -lpthread # pthread_create(), the same
 $(agents) $(fences) $(daemons) $(helpers) $(handlers) $(commands) $(units):

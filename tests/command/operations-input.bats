@@ -138,7 +138,7 @@ write_cib() { # META-ATTRIBUTE of the mirror, ATTRIBUTE...
 	refused "no service or DRBD resource 'wbe'" verify wbe --print
 	refused "nothing to repair" verify web --overwrite=kvm-01 --print
 	write_cib "1 1 unreadable 0 kvm-02"
-	refused "read error on 'kvm-02'" verify web --overwrite=kvm-01 --print
+	refused "up only on 'kvm-01'" verify web --overwrite=kvm-01 --print
 	refused "has no split brain" recover r0 --print
 	refused "is a member of the cluster" recover --without=kvm-01 --print
 	refused "no node 'kvm-2'" recover --without=kvm-2 --print

@@ -383,9 +383,10 @@ survives_each_kill() { # LEAST-CHANGES MOVES WORD...
 	touch paused
 	relevo drain a --end "${OPTIONS[@]}" --limit=20s >said 2>&1 3>&- &
 	command=$!
-	until_true 30 grep -q relevo-drill-home cib.xml
+	# The removal of the drain is the command's last write before it waits.
+	until_true 30 eval 'grep -q "</cib>" cib.xml && ! grep -q relevo-drain- cib.xml'
 	crm_resource --resource db --meta --set-parameter target-role --parameter-value Stopped
-	continue_cluster
+	settle
 	wait $command || fail "$(<said)"
 }
 

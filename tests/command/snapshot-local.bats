@@ -280,10 +280,12 @@ setup() {
 	id=$(virsh domid mail.2)
 	run -2 do_it restore damaged --replace
 	[ "$(virsh domid mail.2)" = "$id" ]
-	for point in 'lvcreate *' 'cibadmin *--xml-pipe*' 'cibadmin *--modify*relevo-incomplete*' 'qemu-img *-W*'; do
+	for point in 'lvcreate *' 'cibadmin *--xml-pipe*' 'cibadmin *--modify*' 'qemu-img *-W*'; do
 		stop_at_once mail.2
 		do_it remove mail.2
-		after_call "${point% *}" "${point#* }" "rm /run/bin/*; kill -KILL \$(pgrep -x relevo | head -n 2)"
+		when=true
+		[[ $point != *--modify* ]] || when='cibadmin --query | grep -q relevo-incomplete'
+		after_call "${point% *}" "${point#* }" "if $when; then rm /run/bin/*; kill -KILL \$(pgrep -x relevo | head -n 2); fi"
 		run -137 do_it restore "$backup"
 		run -1 relevo status --timeout=60s
 		[[ $output == *"relevo restore has not finished"* ]] || fail "$output"

@@ -76,6 +76,13 @@ overwrites() { # RUN-ON TARGET SOURCE
 	gave_up
 }
 
+@test "a replica with a recorded read error is no source" {
+	make_cluster
+	record 'unreadable 0 b'
+	run -2 verify --overwrite=a
+	output_has "read error on 'b'"
+}
+
 @test "an old record does not prove that the source can be read" {
 	make_cluster 2
 	damage r0/a.0

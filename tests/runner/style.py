@@ -10,6 +10,7 @@ from typing import Iterator
 import absent_phrases
 import house
 import linters
+import one_answer
 import reasons
 import shell_lint
 import shell_scripts
@@ -78,6 +79,7 @@ def results(lints_all: bool) -> Iterator[tuple[str, str]]:
     yield from linters.results(ROOT, linted)
     yield "sizes", "\n".join(sizes())
     yield "rooms", "\n".join(house.complaints(ROOT))
+    yield "one answer to each question", "\n".join(one_answer.complaints(ROOT))
     sources = [str(path.relative_to(ROOT)) for path in c_files(*SOURCES) if path.suffix == ".c"]
     yield "rooms of one program", "\n".join(house.lodgers(ROOT / "build/obj", sources))
     needs, _ = house.calls(ROOT / "build/obj", sources)

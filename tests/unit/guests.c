@@ -62,13 +62,18 @@ static const char other_text[] =
 void __wrap_host_call_all(
 	const char *self, struct host_call calls[], int count, const struct deadline *deadline);
 
+void __real_host_call_all(
+	const char *self, struct host_call calls[], int count, const struct deadline *deadline);
+
+static bool is_this_unit; /* all units may be in one program */
+
 /* No host has a link or a backing file. */
 void __wrap_host_call_all(
 	const char *self, struct host_call calls[], int count, const struct deadline *deadline)
 {
-	(void)self;
-	(void)deadline;
-	for (int i = 0; i < count; i++) {
+	if (!is_this_unit)
+		__real_host_call_all(self, calls, count, deadline);
+	for (int i = 0; i < count && is_this_unit; i++) {
 		calls[i].status = 0;
 		calls[i].text = strdup("");
 	}
@@ -565,6 +570,7 @@ static void test_many_volumes(int count)
 
 int main(void)
 {
+	is_this_unit = true;
 	test_cut();
 	test_cut_borrowed();
 	test_remove();

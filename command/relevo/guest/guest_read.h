@@ -51,10 +51,4 @@ void guest_keep_hosts(struct guest *guest, const struct words *hosts);
 /* Reads only what the cluster knows of a VM. This also works while one of its hosts is down. */
 enum exit_code guest_locate(struct guest *ret, const char *name, const struct deadline *deadline);
 
-/* Does nothing, because the arena owns a guest. */
-static inline void guest_free(struct guest *guest)
-{
-	(void)guest;
-}
-
 #endif

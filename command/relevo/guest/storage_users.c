@@ -392,7 +392,7 @@ struct commands storage_users_query(const xmlNode *cib, const xmlNode *except)
 		words_add(&definitions, arena_printf("%s", found.gl_pathv[i]));
 	globfree(&found);
 	query = shell_command("relevo_definition_facts %p", &definitions);
-	shell_add(&query, "relevo_drbd_facts %p", &configurations);
+	shell_add(&query, "relevo_drbd_configs %p", &configurations);
 	return query;
 }
 

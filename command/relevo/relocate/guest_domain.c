@@ -92,6 +92,5 @@ enum exit_code guest_destroy_domain(const char *resource, const char *node)
 		code = guest_find_domain(guest, true, &deadline, &domain);
 	if (code == EXIT_OK && guest->primitive)
 		code = destroy_on_host(guest, domain);
-	guest_free(guest);
 	return code;
 }

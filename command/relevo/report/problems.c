@@ -30,10 +30,9 @@
 #include "report/cold_start.h"
 #include "report/notifier_state.h"
 #include "report/power_state.h"
+#include "report/status_activities.h"
 #include "report/status_backends.h"
 #include "report/status_memory.h"
-#include "report/status_operations.h"
-#include "report/status_relocations.h"
 
 #define NAMES_SHOWN 6 /* services that are named when several share a problem */
 

@@ -20,10 +20,9 @@
 #include "health/node_fencing.h"
 #include "report/outage_log.h"
 #include "report/problems.h"
+#include "report/status_activities.h"
 #include "report/status_backends.h"
 #include "report/status_data.h"
-#include "report/status_operations.h"
-#include "report/status_relocations.h"
 
 static json_t *names_json(const struct cluster_state *cluster, node_set set)
 {

@@ -29,12 +29,11 @@
 #include "report/notifier_state.h"
 #include "report/outage_log.h"
 #include "report/problems.h"
+#include "report/status_activities.h"
 #include "report/status_backends.h"
 #include "report/status_data.h"
 #include "report/status_format.h"
 #include "report/status_memory.h"
-#include "report/status_operations.h"
-#include "report/status_relocations.h"
 
 #define COLUMNS 8
 

@@ -93,7 +93,8 @@ static enum exit_code check_resumed_source(
 }
 
 /* Unless the source is known to be current, the only current data may be on the joining host. */
-static enum exit_code check_join_source(const struct replica_request *request, const char *resource)
+static enum exit_code check_join_source(
+	const struct replica_request *request, const char *resource, const struct drbd *state)
 {
 	if (request->cib && unverified_is_published(request->cib, request->kept, resource))
 		return cli_error(0,
@@ -102,7 +103,7 @@ static enum exit_code check_join_source(const struct replica_request *request, c
 				request->other),
 			"nothing was done: DRBD resource '%s' is not known to be current here, newer data may be on disks of '%s'",
 			resource, request->other);
-	if (!value_has_word(request->stale, resource, strlen(resource)))
+	if (state && state->disk == DRBD_UPTODATE)
 		return EXIT_OK;
 	return cli_error(0,
 		arena_printf(
@@ -138,7 +139,7 @@ static enum exit_code check_state(const struct replica_request *request, const c
 	case REPLICA_FINISH_HOST:
 		return check_resumed_source(resource, host, state);
 	case REPLICA_JOIN:
-		return check_join_source(request, resource);
+		return check_join_source(request, resource, state);
 	case REPLICA_RECOVER:
 		return check_kept_side(resource, host, state);
 	case REPLICA_KEEP:
@@ -152,6 +153,7 @@ static enum exit_code check_state(const struct replica_request *request, const c
 			"wait until its replicas are in sync");
 	case REPLICA_RESUME_VOLUME: /* the command that switches the disk checks the state */
 	case REPLICA_REPAIR:        /* the command that invalidates checks the state */
+	case REPLICA_LEAVE:         /* a step of the plan checks the state */
 	case REPLICA_ROLLBACK:      /* the promotion checks the state */
 		break;
 	}
@@ -307,6 +309,7 @@ static bool needs_reading(const struct replica_request *request, const char *res
 	case REPLICA_FINISH_HOST:
 	case REPLICA_KEEP:
 	case REPLICA_SNAPSHOT:
+	case REPLICA_LEAVE:
 	case REPLICA_ROLLBACK:
 		break;
 	}

@@ -31,6 +31,7 @@ enum replica_purpose {
 	REPLICA_RECOVER,       /* the other side of a split brain is discarded */
 	REPLICA_REPAIR,   /* the user has chosen one of the differing replicas as the bad one */
 	REPLICA_KEEP,     /* the other replica is deleted with its VM */
+	REPLICA_LEAVE,    /* the host of the other replica leaves the cluster */
 	REPLICA_SNAPSHOT, /* each host makes a snapshot of its own replica */
 	REPLICA_ROLLBACK, /* the kept host's snapshot overwrites all replicas */
 };
@@ -49,9 +50,8 @@ struct replica_request {
 	/* The proof with which earlier steps of the same plan recreate the kept replica, or NULL.
 	 */
 	const struct replica_proof *earlier;
-	const char *stale; /* REPLICA_JOIN: the resources that are not UpToDate on the kept host */
-	long long rate;    /* of the reading, in bytes per second; 0: unlimited */
-	bool is_compared;  /* REPLICA_REPAIR: the comparison has read the kept replicas */
+	long long rate;   /* of the reading, in bytes per second; 0: unlimited */
+	bool is_compared; /* REPLICA_REPAIR: the comparison has read the kept replicas */
 };
 
 /* A request for one DRBD resource of a VM. */

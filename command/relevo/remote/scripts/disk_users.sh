@@ -27,7 +27,7 @@ relevo_drbd_config() (
 )
 
 # FILE...: DRBD's configuration, which may be in a variant such as drbd-84.conf, and these further ones.
-relevo_drbd_facts() (
+relevo_drbd_configs() (
 	command -v drbdadm >/dev/null || exit 0
 	relevo_part name
 	uname -n
@@ -97,12 +97,14 @@ relevo_locate_disks() (
 	}
 )
 
-# PATH...: fails if QEMU has locked one of the images, also from another host. Only a program that opens
-# the file for writing also learns of the VMs that use it as a backing file.
+# PATH...: fails if a QEMU has one of the images open, also on another host or as a backing file. The
+# filter blkdebug asks for the only access to the file, which QEMU's locks then refuse.
 relevo_check_unlocked() (
+	options=driver=blkdebug,image.driver=file,image.filename=/proc/self/fd/3
+	options=$options,unshare-child-perms.0=write,unshare-child-perms.1=consistent-read
 	for path; do
 		[ -f "$path" ] || continue
-		case $(LC_ALL=C qemu-io -f raw -c quit "$(realpath -- "$path")" 2>&1 </dev/null) in
+		case $(qemu-io --read-only --image-opts "$options" -c quit 2>&1 3<"$path" </dev/null) in
 		*'Failed to get '*' lock'*) relevo_fail "QEMU has locked '$path' (stop the VM or program that uses it, on whichever host)" ;;
 		esac
 	done

@@ -190,21 +190,6 @@ static enum exit_code find_disks(struct join *join, const xmlNode *resource)
 	return EXIT_OK;
 }
 
-/* The resources with new disks that are not UpToDate on this host. */
-static const char *list_stale(void)
-{
-	struct words stale = { 0 };
-
-	for (int i = 0; i < storage.renewed.count; i++) {
-		const struct drbd *state =
-			drbd_host_state(&storage.facts[0], storage.renewed.word[i]);
-
-		if (!state || state->disk != DRBD_UPTODATE)
-			words_add(&stale, storage.renewed.word[i]);
-	}
-	return words_join(&stale, " ");
-}
-
 /* True if any volume of the resource has, or may have, a disk on the joining host. */
 static bool is_attached(const char *resource)
 {
@@ -226,8 +211,7 @@ static enum exit_code prove_sources(struct join *join)
 		.kept = join->self,
 		.other = join->joining->name,
 		.facts = storage.facts,
-		.hosts = 2,
-		.stale = list_stale() };
+		.hosts = 2 };
 
 	storage.proof = replica_prove(&join->plan, &request);
 	return storage.proof ? EXIT_OK : EXIT_REFUSED;

@@ -386,11 +386,10 @@ static enum exit_code check_uptodate(const struct leave *leave, int host)
 		"nothing was done: on %s: %s", leave->host[host], why);
 }
 
-/* As before a rollback, a step checks the state, and nothing has to be read for a resync. */
 static enum exit_code prove_remaining(
 	const struct leave *leave, const struct host_facts facts[], int host)
 {
-	const struct replica_request request = { .purpose = REPLICA_ROLLBACK,
+	const struct replica_request request = { .purpose = REPLICA_LEAVE,
 		.subject = leave->name,
 		.cib = xmlDocGetRootElement(leave->cib),
 		.resources = leave->shared[host].names,

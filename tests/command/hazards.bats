@@ -1,0 +1,287 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: GPL-2.0-or-later
+# in: node
+# hazards: each destructive subcommand against each hazard to the data (offline-hosts.bash). The VM web has the
+# resource vm_web and two disks, and the hazards concern the second disk.
+# shellcheck disable=SC2016 # the stand-ins expand their own variables
+load ../support/offline-hosts.bash
+
+HAZARDS=(vm link backing pool domain xl template drbdconf lock mount lun differ unreadable name uuid busy remote)
+
+# The storage, a letter for each hazard, and the command. R: it is refused. G: it goes on, because the hazard does not
+# concern it. A dot: that hazard cannot occur with that storage.
+TABLE=(
+	'files RRRRRRRRRR...RRRR remove web'
+	'files RGGGRRRGGG...RRRR remove web --keep-disk'
+	'files RRRRRRRRRR...RRRR change web vdb=-'
+	'files RRRRRRRRRR...RRRR restore backup --replace --stopped'
+	'san   RRRRRRRR..R..RRRR remove web'
+	'san   RRRRRRRR..R..RRRR change web vdb=-'
+	'drbd  RRRRRRRR...GGRRRR remove web'
+	'drbd  RRRRRRRR...RRRRRR remove web --keep-disk'
+	'drbd  RRRRRRRR...GGRRRR change web vdb=-'
+	'drbd  RRRRRRRR...RRRRRR change web replica=kvm-03'
+	'drbd  GGGGGGGG...RRRGRR change web vdb@new'
+	'drbd  RRRRRRRR...RRRRRR snapshot web'
+	'drbd  RRRRRRRR...RRRRRR rollback web'
+)
+
+# These destroy something too, but need hosts that this suite does not have. Each has the test that is named.
+declare -gA TESTED_ELSEWHERE=(
+	[add]='add neither overwrites nor rolls back a file that has appeared since its checks'
+	[backup]="--keep leaves a backup whole that has a user's files, or that a VM uses"
+	[join]='a replica that is not known to be current neither overwrites its peer nor remains as the last one'
+	[leave]='a replica that is not known to be current neither overwrites its peer nor remains as the last one'
+	[recover]='nothing is discarded for a replica with an unusable volume'
+	[verify]='an old record does not prove that the source can be read'
+)
+
+KEEP_ALL_DISKS='console doctor drain drill log metrics move notify restart serve shutdown start status stop'
+
+UUID=11111111-2222-3333-4444-555555555555
+OTHER_UUID=11111111-2222-3333-4444-666666666666
+
+drive() { # PATH TARGET [FORMAT]
+	local type=file source=file
+	[[ $1 != /dev/* ]] || type=block source=dev
+	echo "<disk type='$type'><driver name='qemu' type='${3-raw}'/><source $source='$1'/><target dev='$2' bus='virtio'/></disk>"
+}
+
+pairs() { # ELEMENT OWNER NAME=VALUE...
+	local pair
+	echo "<$1 id='$2.$1'>"
+	for pair in "${@:3}"; do echo "<nvpair id='$2.$1.${pair%%=*}' name='${pair%%=*}' value='${pair#*=}'/>"; done
+	echo "</$1>"
+}
+
+add_resource() { # XML
+	sed -i "s|</resources>|${1//$'\n'/}&|" cib.xml
+}
+
+on_both() { # PATH BELOW /etc
+	tee "/etc/$1" >"kvm-02/$1"
+}
+
+# Each other host has its own /etc/relevo, /etc/drbd.d, /etc/xen, /etc/libvirt and locks.
+make_hosts() {
+	local host
+	rm -rf kvm-0? shared/* backup volumes-* /etc/relevo/* /etc/drbd.d/*.res /run/relevo/plan-* /var/lib/relevo-snapshots
+	mkdir -p /etc/xen /run/relevo kvm-0{2,3}/{relevo,drbd.d,xen,libvirt/{qemu,storage},run}
+	for host in 2 3; do cp /etc/drbd.d/global_common.conf kvm-0$host/drbd.d; done
+	stand_in ssh "while [ \"\$1\" != -- ]; do [ \"\$1\" != -Oexit ] || exit 0; shift; done
+		exec unshare -mu sh -c \"echo \$2 >/proc/sys/kernel/hostname; mount --bind $WORK/\$2/run /run/relevo
+			for d in relevo drbd.d xen libvirt; do mount --bind $WORK/\$2/\\\$d /etc/\\\$d; done; \$3\""
+	stand_in stat 'case $* in "-f "*) [ -e $WORK/unmounted ] && [ $(uname -n) = kvm-01 ] && echo ext4 || echo nfs ;; *) exec /usr/bin/stat "$@" ;; esac'
+	stand_in virsh 'case $* in *vol-path*) exit 1 ;; *dumpxml*) [ $(uname -n) = kvm-01 ] && cat $WORK/running.xml ;;
+		*domblkinfo*) printf " %s 1073741824 1 1\n" vda vdb ;; esac'
+	stand_in attrd_updater 'exit 78'
+	# A command that gets this far has begun its plan.
+	stand_in crm_resource 'echo "$*" >>$WORK/begun; exit 1'
+	rm -f unmounted lun-missing running.xml begun
+	export WORK
+}
+
+allow() { # RESOURCE KIND
+	echo "<rsc_location id='$1.allowed-$2' rsc='$1' resource-discovery='never'><rule id='$1.rule' score='-INFINITY' boolean-op='and'>
+		$(printf "<expression id='$1.allows.%s' attribute='#uname' operation='ne' value='%s'/>" kvm-01{,} kvm-02{,})</rule></rsc_location>"
+}
+
+# Defines web, and sets DISK to the path of its second disk.
+make_vm() { # FIRST-DISK SECOND-DISK META-ATTRIBUTE PARAMETER MORE-RESOURCES CONSTRAINTS
+	DISK=$2
+	domain web "$(drive "$1" vda; drive "$2" vdb)" "<uuid>$UUID</uuid>" | on_both relevo/web.xml
+	write_cib "<primitive id='vm_web' class='ocf' provider='relevo' type='domain'>$(pairs meta_attributes web "$3")
+		$(pairs instance_attributes web config=/etc/relevo/web.xml "$4")</primitive>$5" "$6" 3
+	sed -i "s|uname='kvm-03'/>|uname='kvm-03'>$(pairs utilization 3 host_memory=4096 | sed "s/id='/&n/" | tr -d '\n')</node>|" cib.xml
+}
+
+on_files() {
+	make_vm "$WORK"/shared/web{,-vdb}.raw target-role=Stopped force_stop=true '' "$(allow vm_web pool)"
+	echo today | tee shared/web.raw >"$DISK"
+	truncate -s 1M shared/*
+	mkdir backup
+	cp /etc/relevo/web.xml backup/guest.xml
+	cp system.qcow2 backup/vda.qcow2
+	cp system.qcow2 backup/vdb.qcow2
+	(cd backup && sha256sum -- * >SHA256SUMS)
+	stand_in vgs :
+}
+
+on_san() {
+	make_vm /dev/san/web{,-vdb} target-role=Stopped volume_group=san '' "$(allow vm_web pool)"
+	printf "/dev/san/%s|san|1073741824|relevo:vm=$UUID|||id\n" web web-vdb | tee volumes-kvm-01 >volumes-kvm-02
+	stand_in vgs '[ $(uname -n) != kvm-03 ] || exit 0
+		case $* in
+		*dev_size*) [ -e $WORK/lun-missing ] && echo "  [unknown]|missing|1048576|8388608|0" || echo "  /dev/sda||1048576|8388608|9437184" ;;
+		*pv_name*) ;;
+		*) echo "san|one-uuid|4398046511104|4194304" ;;
+		esac'
+}
+
+on_drbd() { # [with-snapshot]
+	local n resources='' constraints meta=allow-migrate=true
+	constraints=$(allow vm_web hosts)
+	for n in 0 1; do
+		echo "resource r$n {
+			device /dev/drbd$n; disk /dev/vg/r$n; meta-disk /dev/vg/r$n.md; net { shared-secret first; }
+			on kvm-01 { address 192.0.2.1:778$n; }
+			on kvm-02 { address 192.0.2.2:778$n; }
+		}" | on_both drbd.d/r$n.res
+		printf '%s\n' "/dev/vg/r$n|vg|1073741824||||u$n" "/dev/vg/r$n.md|vg|37748736||||m$n" >>volumes-kvm-01
+		[ $# = 0 ] || echo "/dev/vg/r$n.snap-1700000000|vg|1073741824|relevo:snapshot=$UUID|r$n||s$n" >>volumes-kvm-01
+		resources+=$(mirror_entries m$n r$n | sed "s|<nvpair|<nvpair id='m$n.c' name='role_by' value='consumer'/>&|")
+		constraints+=$(ties vm_web m$n; allow m$n hosts)
+	done
+	cp volumes-kvm-01 volumes-kvm-02
+	[ $# = 0 ] || meta='relevo-snapshot=1 1700000000 2'
+	make_vm /dev/drbd{0,1} "$meta" 'mirrors=r0 r1' "$resources" "$constraints"
+	install -D /etc/relevo/web.xml /var/lib/relevo-snapshots/$UUID-1700000000.xml
+	cp /etc/relevo/web.xml running.xml
+	sed -i "/<status>/s|/>|><lrm id='1'><lrm_resources><lrm_resource id='vm_web' class='ocf' provider='relevo' type='domain'><lrm_rsc_op \
+id='last' operation='start' interval='0' call-id='2' rc-code='0' op-status='0' transition-key='2:5:0:$UUID'/></lrm_resource></lrm_resources></lrm></node_state>|" cib.xml
+	stand_in vgs 'case $* in *pv_name*) ;; *) for group in vg new; do echo "$group|$group-$(uname -n)|4398046511104|4194304"; done ;; esac'
+	stand_in ip 'echo "1: eth inet 192.0.2.$(uname -n | tail -c 2)/24"'
+	stand_in drbdsetup 'own=Primary peer=Secondary; [ $(uname -n) = kvm-01 ] || own=Secondary peer=Primary
+		[ $(uname -n) = kvm-03 ] || for n in 0 1; do
+			echo exists resource name:r$n role:$own
+			echo exists connection name:r$n peer-node-id:1 conn-name:p connection:Connected role:$peer
+			echo exists device name:r$n volume:0 minor:$n disk:UpToDate
+			echo exists peer-device name:r$n peer-node-id:1 conn-name:p volume:0 replication:Established peer-disk:UpToDate
+		done; echo exists -'
+}
+
+# The cluster's VM db, which only kvm-02 has.
+other_vm() { # DRIVE
+	domain db "$1" "<uuid>$OTHER_UUID</uuid>" >kvm-02/relevo/db.xml
+	add_resource "<primitive id='db' class='ocf' provider='relevo' type='domain'>$(pairs instance_attributes db config=/etc/relevo/db.xml)</primitive>"
+}
+
+record_verification() { # RESULT
+	CIB_file=cib.xml /usr/sbin/crm_resource --quiet --resource m1.p --meta --set-parameter relevo-last-verify --parameter-value "1 1700000000 $1"
+}
+
+# Brings a hazard about, and sets CAUSE to a pattern for the refusal.
+add_hazard() { # HAZARD
+	CAUSE="*'db'*"
+	case $1 in
+	vm) other_vm "$(drive "$DISK" vda)" ;;
+	link)
+		ln -s "$DISK" shared/link
+		other_vm "$(drive "$WORK/shared/link" vda)"
+		;;
+	backing)
+		qemu-img create -q -u -f qcow2 -b "$DISK" -F raw shared/db.qcow2 1M
+		other_vm "$(drive "$WORK/shared/db.qcow2" vda qcow2)"
+		;;
+	pool)
+		echo "<pool><target><path>${DISK%/*}</path></target></pool>" >kvm-02/libvirt/storage/images.xml
+		other_vm "<disk type='volume'><source pool='images' volume='${DISK##*/}'/><target dev='vda'/></disk>"
+		;;
+	domain) domain db "$(drive "$DISK" vda)" >kvm-02/libvirt/qemu/db.xml ;;
+	xl)
+		printf '%s\n' "name = 'db'" "disk = ['$DISK,raw,xvda,w']" >kvm-02/xen/db.cfg
+		CAUSE='*db*'
+		;;
+	template)
+		add_resource "<template id='mount' class='ocf' provider='heartbeat' type='Filesystem'>
+			$(pairs instance_attributes mount "device=$DISK")</template><primitive id='db' template='mount'/>"
+		;;
+	drbdconf)
+		echo "resource db { device /dev/drbd9; disk $DISK; meta-disk internal;
+			on kvm-01 { address 192.0.2.1:7799; } on kvm-02 { address 192.0.2.2:7799; } }" >shared/second.conf
+		add_resource "$(mirror_entries second db | sed "s|<nvpair|<nvpair id='f' name='drbdconf' value='$WORK/shared/second.conf'/>&|")"
+		;;
+	lock) # in another pid namespace, as on another host
+		qemu-nbd --fork --socket="$WORK/nbd" --pid-file="$WORK/holder" --format=raw "$DISK" 3>&-
+		CAUSE='*locked*'
+		;;
+	mount) touch unmounted && CAUSE='*mount*' ;;
+	lun) touch lun-missing && CAUSE='*lacks a disk*' ;;
+	differ) record_verification 'different 4' && CAUSE='*differ*' ;;
+	unreadable) record_verification 'unreadable 0 kvm-01' && CAUSE='*read error*' ;;
+	name)
+		domain web "$(drive "$DISK" vda)" "<uuid>$OTHER_UUID</uuid>" >kvm-02/libvirt/qemu/web.xml
+		CAUSE="*'web'*"
+		;;
+	uuid) domain db "$(drive "$DISK" vda)" "<uuid>$UUID</uuid>" >kvm-02/libvirt/qemu/db.xml ;;
+	busy)
+		sh -c 'echo $$ >holder.new; flock 9; mv holder.new holder; exec sleep 600' 9>/run/relevo/plan-vm_web@kvm-01 3>&- &
+		until_true 10 test -e holder
+		CAUSE='*another*'
+		;;
+	remote)
+		CIB_file=cib.xml /usr/sbin/crm_attribute --set-name relevo-unfinished-vm.vm_web.restore --name relevo-unfinished-vm.vm_web.restore \
+			--update '1 time=1 host=kvm-02 directory=/ subject=vm_web word=restore note=marks'
+		stand_in attrd_updater 'echo " value=\"1 $(date +%s) 1\""'
+		CAUSE='*kvm-02*'
+		;;
+	esac
+}
+
+end_holder() {
+	[ ! -e holder ] || kill_and_wait -KILL --pid "$(<holder)"
+	rm -f holder
+}
+
+teardown() {
+	end_holder
+}
+
+state() {
+	grep -o "<primitive [^>]*" cib.xml | wc -l
+	cat /etc/relevo/* /etc/drbd.d/* shared/web* 2>/dev/null | cksum
+}
+
+# Prints what is wrong with one cell of the table.
+try() { # ROW COLUMN
+	local storage cells words verdict before said code=0 how=()
+	read -r storage cells words <<<"${TABLE[$1]}"
+	read -ra words <<<"$words"
+	verdict=${cells:$2:1}
+	[ "$verdict" != . ] || return 0
+	make_hosts
+	if [ "${words[0]}" = rollback ]; then on_drbd with-snapshot; else "on_$storage"; fi
+	add_hazard "${HAZARDS[$2]}"
+	before=$(state)
+	[ "$verdict" = G ] || words+=(--yes)
+	[ "${HAZARDS[$2]}" != lock ] || how=(unshare --mount --pid --fork --mount-proc)
+	said=$("${how[@]}" relevo "${words[@]}" --timeout=60s 2>&1 </dev/null) || code=$?
+	end_holder
+	[ "$verdict" = R ] || CAUSE='*cannot prompt*'
+	# shellcheck disable=SC2053 # a pattern
+	[[ $code = 2 && ${said##*$'\n'} == $CAUSE && ! -e begun && $(state) = "$before" ]] ||
+		echo "$storage, ${words[*]}, ${HAZARDS[$2]}: expected $verdict, but exit code $code: ${said##*$'\n'}"
+}
+
+@test "each subcommand has a row, a test elsewhere, or destroys no disk" {
+	local name rows
+	rows=$(printf '%s\n' "${TABLE[@]}" | awk '{ print $3 }')
+	for name in $(relevo --help | awk '/^  [a-z]+ +[A-Z]/ { print $1 }'); do
+		if [ -n "${TESTED_ELSEWHERE[$name]-}" ]; then
+			grep -qF -e "@test \"${TESTED_ELSEWHERE[$name]}\"" "$TESTS"/command/*.bats || fail "the test of $name is gone"
+		else
+			grep -qw "$name" <<<"$rows $KEEP_ALL_DISKS" || fail "relevo $name has no row"
+		fi
+	done
+	[ -n "$name" ]
+	[ "$(printf '%s\n' "${TABLE[@]}" | awk '{ print length($2) }' | sort -u)" = ${#HAZARDS[@]} ]
+}
+
+@test "each row is refused for one hazard, and each hazard for one row" {
+	local cell
+	for cell in 4,0 5,1 3,2 12,2 2,3 1,4 6,5 0,6 0,7 3,8 3,9 4,10 9,11 10,12 7,13 8,14 0,15 11,16; do
+		try "${cell%,*}" "${cell#*,}"
+	done >wrong
+	[ ! -s wrong ] || fail "$(<wrong)"
+}
+
+# bats test_tags=night
+@test "each destructive subcommand meets each hazard" {
+	local row column
+	for row in "${!TABLE[@]}"; do
+		for column in "${!HAZARDS[@]}"; do
+			try "$row" "$column"
+		done
+	done >wrong
+	[ ! -s wrong ] || fail "$(<wrong)"
+}
