@@ -2,11 +2,8 @@
 /* certificate_dates: the program openssl parses the certificate. */
 #include "balancing/certificate_dates.h"
 
-#include <stdbool.h>
-#include <string.h>
-
 #include "base/child.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 
 /* Reads a line such as "notAfter=Dec 27 04:00:00 2036 GMT". */
 static bool read_date(const char *output, const char *key, time_t *ret)

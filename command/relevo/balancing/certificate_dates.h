@@ -3,9 +3,7 @@
 #ifndef RELEVO_CERTIFICATE_DATES_H
 #define RELEVO_CERTIFICATE_DATES_H
 
-#include <time.h>
-
-#include "base/deadline.h"
+#include "cli/common.h"
 
 struct certificate_dates {
 	time_t begins, ends; /* `ends` is 0 if there is no certificate */

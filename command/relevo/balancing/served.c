@@ -2,13 +2,7 @@
 /* served: a member has one of the service's ids, and the tag refers to it. */
 #include "balancing/served.h"
 
-#include <string.h>
-#include <strings.h>
-
-#include "base/cleanup.h"
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
+#include "cli/common.h"
 #include "cluster/allow_list.h"
 
 /* What follows `prefix` in the text, or NULL. */

@@ -11,8 +11,7 @@
 #ifndef RELEVO_SERVED_H
 #define RELEVO_SERVED_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
+#include "cli/common.h"
 
 #define SERVED_SETTINGS      "relevo-service-"
 #define SERVED_VERSION       "1" /* of the settings, in the key "version" */

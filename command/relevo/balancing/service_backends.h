@@ -3,11 +3,8 @@
 #ifndef RELEVO_SERVICE_BACKENDS_H
 #define RELEVO_SERVICE_BACKENDS_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
 #include "balancing/service_settings.h"
-#include "cli/words.h"
+#include "cli/common.h"
 
 struct backend {
 	const char *name;        /* of the server in HAProxy's file; unique */

@@ -2,23 +2,14 @@
 /* service_command: turns the user's words into settings, and describes and runs their plan. */
 #include "balancing/service_command.h"
 
-#include <errno.h>
-#include <stdio.h>
-#include <string.h>
-#include <strings.h>
-#include <time.h>
-
 #include "balancing/certificate_dates.h"
 #include "balancing/service_conflicts.h"
 #include "balancing/service_context.h"
 #include "balancing/service_hosts.h"
 #include "balancing/service_plan.h"
-#include "base/cleanup.h"
 #include "base/file.h"
 #include "base/value.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cluster/host_lookup.h"
 #include "remote/operation.h"
 #include "remote/plan_run.h"

@@ -3,11 +3,7 @@
 #ifndef RELEVO_SERVICE_COMMAND_H
 #define RELEVO_SERVICE_COMMAND_H
 
-#include <stdbool.h>
-
-#include "base/deadline.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 
 /* True if the name is a service's. False also if the CIB cannot be read. */
 bool service_exists(const char *name, const struct deadline *deadline);

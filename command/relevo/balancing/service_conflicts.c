@@ -2,12 +2,8 @@
 /* service_conflicts: only what a plan adds is checked, because the rest is the service's own. */
 #include "balancing/service_conflicts.h"
 
-#include <string.h>
-
 #include "balancing/service_resources.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
 

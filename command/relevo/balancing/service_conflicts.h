@@ -3,10 +3,8 @@
 #ifndef RELEVO_SERVICE_CONFLICTS_H
 #define RELEVO_SERVICE_CONFLICTS_H
 
-#include <libxml/tree.h>
-
 #include "balancing/service_context.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/cib_draft.h"
 #include "remote/plan.h"
 

@@ -2,12 +2,7 @@
 /* service_context: what each command for a service reads first. */
 #include "balancing/service_context.h"
 
-#include <errno.h>
-#include <string.h>
-
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cluster/node_status.h"
 #include "guest/host_list.h"
 #include "remote/operation.h"

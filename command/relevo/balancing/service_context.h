@@ -3,16 +3,11 @@
 #ifndef RELEVO_SERVICE_CONTEXT_H
 #define RELEVO_SERVICE_CONTEXT_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
 #include "balancing/served.h"
 #include "balancing/service_backends.h"
 #include "balancing/service_file.h"
 #include "balancing/service_settings.h"
-#include "base/deadline.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/cluster_tools.h"
 #include "remote/plan.h"
 

@@ -2,15 +2,11 @@
 /* service_copies: the certificate has a private key, so it is only ever the input of a command. */
 #include "balancing/service_copies.h"
 
-#include <string.h>
-
 #include "balancing/service_haproxy.h"
 #include "balancing/service_hosts.h"
 #include "balancing/service_resources.h"
 #include "base/state.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "remote/plan_run.h"
 #include "remote/shell.h"
 

@@ -2,13 +2,8 @@
 /* service_file: checksums ignore white space at the ends of lines, which editors change. */
 #include "balancing/service_file.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
 #include "base/value.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 
 #define FORMAT "1"
 #define MARK   "# relevo service "

@@ -7,8 +7,7 @@
 #ifndef RELEVO_SERVICE_FILE_H
 #define RELEVO_SERVICE_FILE_H
 
-#include <stdbool.h>
-#include <stddef.h>
+#include "cli/common.h"
 
 enum service_block {
 	BLOCK_GLOBAL,

@@ -2,17 +2,11 @@
 /* service_follow: a VM that is only planned is added to this process's copy of the CIB. */
 #include "balancing/service_follow.h"
 
-#include <stdio.h>
-#include <string.h>
-
 #include "balancing/service_conflicts.h"
 #include "balancing/service_context.h"
 #include "balancing/service_hosts.h"
 #include "balancing/service_plan.h"
-#include "base/cleanup.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/subcommand.h"
 #include "cli/xml_edit.h"
 #include "cluster/cib_draft.h"

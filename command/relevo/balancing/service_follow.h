@@ -3,11 +3,7 @@
 #ifndef RELEVO_SERVICE_FOLLOW_H
 #define RELEVO_SERVICE_FOLLOW_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "base/deadline.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "net/prefix.h"
 #include "remote/plan.h"
 

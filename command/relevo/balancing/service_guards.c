@@ -4,9 +4,7 @@
 
 #include "balancing/service_hosts.h"
 #include "balancing/service_resources.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cluster/constraints.h"
 #include "cluster/node_status.h"
 

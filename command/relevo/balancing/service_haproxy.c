@@ -2,9 +2,7 @@
 /* service_haproxy: each block ends inside the section that the user's next lines extend. */
 #include "balancing/service_haproxy.h"
 
-#include <string.h>
-
-#include "cli/arena.h"
+#include "cli/common.h"
 
 #define add_line(lines, ...) words_add(lines, arena_printf(__VA_ARGS__))
 

@@ -3,17 +3,11 @@
 #include "balancing/service_hosts.h"
 
 #include <netdb.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/socket.h>
 
 #include "balancing/service_haproxy.h"
-#include "base/cleanup.h"
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/corosync_conf.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "guest/host_list.h"
 #include "net/prefix.h"
 #include "remote/host_facts.h"

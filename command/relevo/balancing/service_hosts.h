@@ -4,8 +4,7 @@
 #define RELEVO_SERVICE_HOSTS_H
 
 #include "balancing/service_context.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 
 /* The hosts in the service's allow list, in the CIB's order. */
 struct words service_present_hosts(const struct service *service);

@@ -2,16 +2,12 @@
 /* service_plan: whatever is deleted comes last, so that everything before can be rolled back. */
 #include "balancing/service_plan.h"
 
-#include <string.h>
-
 #include "balancing/service_conflicts.h"
 #include "balancing/service_copies.h"
 #include "balancing/service_guards.h"
 #include "balancing/service_hosts.h"
 #include "balancing/service_resources.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/cib_draft.h"
 #include "remote/cib_steps.h"

@@ -5,13 +5,7 @@
  */
 #include "balancing/service_resources.h"
 
-#include <limits.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/constraints.h"
 #include "cluster/node_status.h"

@@ -3,12 +3,8 @@
 #ifndef RELEVO_SERVICE_RESOURCES_H
 #define RELEVO_SERVICE_RESOURCES_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
 #include "balancing/service_context.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/cib_draft.h"
 #include "remote/plan.h"
 

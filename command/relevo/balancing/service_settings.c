@@ -2,12 +2,9 @@
 /* service_settings: a value that passes its parser is safe in HAProxy's file and in the CIB. */
 #include "balancing/service_settings.h"
 
-#include <string.h>
-#include <strings.h>
-
 #include "balancing/served.h"
 #include "base/value.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "net/prefix.h"
 
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_."

@@ -3,9 +3,7 @@
 #ifndef RELEVO_SERVICE_SETTINGS_H
 #define RELEVO_SERVICE_SETTINGS_H
 
-#include <stdbool.h>
-
-#include "cli/words.h"
+#include "cli/common.h"
 
 enum service_key {
 	SERVICE_ADDRESS,    /* 192.0.2.100/24,2001:db8::100/64 */

@@ -2,15 +2,9 @@
 /* activity: turns records, bans, relocation constraints and node attributes into one list. */
 #include "cluster/activity.h"
 
-#include <string.h>
-#include <time.h>
-
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/constraint_lookup.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/quote.h"
-#include "cli/words.h"
 #include "cluster/drain_state.h"
 #include "cluster/relocation_state.h"
 

@@ -7,9 +7,7 @@
 #ifndef RELEVO_ACTIVITY_H
 #define RELEVO_ACTIVITY_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
+#include "cli/common.h"
 #include "cluster/operation_state.h"
 #include "cluster/relocation_marker.h"
 

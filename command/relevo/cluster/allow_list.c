@@ -2,10 +2,7 @@
 /* allow_list: a list is known by the ids of its entries, and its kind by its own id. */
 #include "cluster/allow_list.h"
 
-#include <string.h>
-
-#include "base/xml.h"
-#include "cib/cib.h"
+#include "cli/common.h"
 #include "cluster/constraints.h"
 
 const xmlNode *allow_list_find(const xmlNode *resource)

@@ -3,8 +3,7 @@
 #ifndef RELEVO_ALLOW_LIST_H
 #define RELEVO_ALLOW_LIST_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
+#include "cli/common.h"
 
 /* In the id of each entry. It tells them from the expressions of other rules. */
 #define ALLOW_LIST_ENTRY ".allows."

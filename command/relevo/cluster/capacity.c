@@ -6,15 +6,8 @@
  */
 #include "cluster/capacity.h"
 
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/xml.h"
 #include "base/xml_index.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cluster/allow_list.h"
 #include "cluster/cib_draft.h"
 #include "cluster/cib_effects.h"

@@ -6,11 +6,7 @@
 #ifndef RELEVO_CAPACITY_H
 #define RELEVO_CAPACITY_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 
 struct capacity_change {
 	bool is_known; /* false if the figures are missing, or the scheduler did not answer */

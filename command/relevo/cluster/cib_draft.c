@@ -7,13 +7,8 @@
  */
 #include "cluster/cib_draft.h"
 
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/xml.h"
 #include "base/xml_index.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/cluster_tools.h"
 

@@ -10,11 +10,7 @@
 #ifndef RELEVO_CIB_DRAFT_H
 #define RELEVO_CIB_DRAFT_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "base/deadline.h"
-#include "base/log.h"
+#include "cli/common.h"
 
 struct cib_draft {
 	xmlNode *cib;        /* the copy, which the arena owns */

@@ -2,13 +2,7 @@
 /* cib_effects: an action that the scheduler also plans without the change is not its effect. */
 #include "cluster/cib_effects.h"
 
-#include <stdbool.h>
-
-#include "base/deadline.h"
-#include "base/log.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cluster/cib_draft.h"
 #include "cluster/scheduler.h"
 

@@ -2,22 +2,12 @@
 /* cluster_query: reads the CIB, and then runs the scheduler on that CIB once for each site. */
 #include "cluster/cluster_query.h"
 
-#include <errno.h>
-#include <libxml/tree.h>
 #include <pthread.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/utsname.h>
 
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/host_name.h"
-#include "base/log.h"
-#include "base/xml.h"
 #include "base/xml_index.h"
-#include "cib/cib.h"
 #include "cib/corosync_conf.h"
+#include "cli/common.h"
 #include "cluster/cluster_state.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/fencing_time.h"

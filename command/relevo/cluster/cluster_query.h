@@ -6,11 +6,7 @@
 #ifndef RELEVO_CLUSTER_QUERY_H
 #define RELEVO_CLUSTER_QUERY_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "base/deadline.h"
-#include "base/log.h"
+#include "cli/common.h"
 #include "cluster/cluster_state.h"
 #include "cluster/fencing_time.h"
 #include "cluster/forecast.h"

@@ -6,21 +6,10 @@
  */
 #include "cluster/cluster_state.h"
 
-#include <errno.h>
-#include <libxml/tree.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <strings.h>
-#include <time.h>
-
-#include "base/cleanup.h"
-#include "base/host_name.h"
 #include "base/key_table.h"
 #include "base/value.h"
-#include "base/xml.h"
 #include "base/xml_index.h"
-#include "cib/cib.h"
+#include "cli/common.h"
 #include "cluster/allow_list.h"
 #include "cluster/constraints.h"
 #include "cluster/drain_state.h"

@@ -7,10 +7,7 @@
 #ifndef RELEVO_CLUSTER_STATE_H
 #define RELEVO_CLUSTER_STATE_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "cib/cib.h"
+#include "cli/common.h"
 #include "cluster/local_firmware.h"
 #include "cluster/resource_status.h"
 

@@ -2,12 +2,9 @@
 /* cluster_timeouts: each relation comes from the source of the program that depends on it. */
 #include "cluster/cluster_timeouts.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
 #include "cib/corosync_conf.h"
 #include "cib/quorum_guard.h"
+#include "cli/common.h"
 
 #define QDEVICE_TIMEOUT "quorum.device.timeout"
 #define QDEVICE_SYNC    "quorum.device.sync_timeout"

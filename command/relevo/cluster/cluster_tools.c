@@ -2,23 +2,13 @@
 /* cluster_tools: runs several of Pacemaker's tools in parallel, and explains their failures. */
 #include "cluster/cluster_tools.h"
 
-#include <errno.h>
 #include <grp.h>
-#include <libxml/tree.h>
 #include <pthread.h>
 #include <signal.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/utsname.h>
-#include <unistd.h>
 
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/log.h"
-#include "base/xml.h"
 #include "cib/pacemaker.h"
+#include "cli/common.h"
 
 #define CLUSTER_AT_ONCE 32 /* tools that run at the same time */
 

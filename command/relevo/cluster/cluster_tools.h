@@ -6,11 +6,7 @@
 #ifndef RELEVO_CLUSTER_H
 #define RELEVO_CLUSTER_H
 
-#include <libxml/tree.h>
-#include <stddef.h>
-
-#include "base/deadline.h"
-#include "base/log.h"
+#include "cli/common.h"
 
 #define CLUSTER_NAME_MAX 256        /* bytes of a DNS name */
 #define CLUSTER_CIB_MAX  (64 << 20) /* bytes of a CIB in a file */

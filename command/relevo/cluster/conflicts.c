@@ -2,11 +2,7 @@
 /* conflicts: compares the intent with each activity, by the first rule that fits both. */
 #include "cluster/conflicts.h"
 
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/host_name.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cluster/activity.h"
 
 /* Which activities of a kind a rule is about. */

@@ -6,11 +6,7 @@
 #ifndef RELEVO_CONFLICTS_H
 #define RELEVO_CONFLICTS_H
 
-#include <libxml/tree.h>
-#include <stdio.h>
-
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 
 enum intent_kind {
 	INTENT_LOCK,    /* to change a resource under its lock, which was free on the `nodes` */

@@ -5,13 +5,10 @@
  */
 #include <search.h>
 #include <stdint.h>
-#include <stdlib.h>
-#include <string.h>
 
-#include "base/xml.h"
 #include "base/xml_index.h"
-#include "cib/cib.h"
 #include "cib/node_verdict.h"
+#include "cli/common.h"
 #include "cluster/constraints.h"
 
 /* A kind of constraint that ties two resources: the element, and what names them. */

@@ -3,10 +3,8 @@
 #ifndef RELEVO_DOCTOR_CONSTRAINTS_H
 #define RELEVO_DOCTOR_CONSTRAINTS_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
 #include "cib/constraint_lookup.h"
+#include "cli/common.h"
 
 /* True if `then` must wait for `first`, also by way of resources between them. */
 bool constraints_order(const xmlNode *first, const xmlNode *then);

@@ -4,20 +4,8 @@
  */
 #include "cluster/data_records.h"
 
-#include <errno.h>
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/log.h"
 #include "base/value.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/subcommand.h"
 #include "cluster/cluster_state.h"
 #include "cluster/cluster_tools.h"

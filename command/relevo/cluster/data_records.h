@@ -7,10 +7,7 @@
 #ifndef RELEVO_DATA_RECORDS_H
 #define RELEVO_DATA_RECORDS_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "base/log.h"
+#include "cli/common.h"
 #include "cluster/cluster_state.h"
 
 enum verify_result {

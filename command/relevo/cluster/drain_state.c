@@ -2,10 +2,7 @@
 /* drain_state: finds and removes the constraints of a drained node in the CIB. */
 #include "cluster/drain_state.h"
 
-#include <libxml/tree.h>
-#include <string.h>
-
-#include "base/xml.h"
+#include "cli/common.h"
 #include "cluster/cluster_tools.h"
 
 const xmlNode *next_location(const xmlDoc *cib, const char *prefix, const xmlNode *last)

@@ -3,10 +3,7 @@
 #ifndef RELEVO_DRAIN_STATE_H
 #define RELEVO_DRAIN_STATE_H
 
-#include <libxml/tree.h>
-
-#include "base/deadline.h"
-#include "base/log.h"
+#include "cli/common.h"
 
 #define DRAIN_PREFIX      "relevo-drain-"
 #define DRAIN_HOME_PREFIX DRAIN_PREFIX "home-" /* where a service was */

@@ -2,15 +2,9 @@
 /* fencing_time: adds Corosync's detection of a failure to the time that the fencing takes. */
 #include "cluster/fencing_time.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/corosync_conf.h"
 #include "cib/fence_forecast.h"
+#include "cli/common.h"
 #include "cluster/cluster_timeouts.h"
 #include "cluster/quorum_settings.h"
 

@@ -3,10 +3,8 @@
 #ifndef RELEVO_FENCING_TIME_H
 #define RELEVO_FENCING_TIME_H
 
-#include <libxml/tree.h>
-#include <stddef.h>
-
 #include "cib/fence_forecast.h"
+#include "cli/common.h"
 
 /* The time of a failure after which nothing fences the node until a person confirms it. */
 #define FENCING_NEEDS_PERSON (-1)

@@ -6,16 +6,8 @@
  */
 #include "cluster/forecast.h"
 
-#include <errno.h>
-#include <libxml/tree.h>
-#include <stdarg.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
 #include "base/key_table.h"
-#include "base/xml.h"
-#include "cib/cib.h"
+#include "cli/common.h"
 #include "cluster/allow_list.h"
 #include "cluster/cluster_state.h"
 #include "cluster/constraints.h"

@@ -7,9 +7,7 @@
 #ifndef RELEVO_FORECAST_H
 #define RELEVO_FORECAST_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
+#include "cli/common.h"
 #include "cluster/cluster_state.h"
 #include "cluster/fencing_time.h"
 #include "cluster/resource_status.h"

@@ -5,14 +5,8 @@
  */
 #include "cluster/history.h"
 
-#include <libxml/tree.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/xml.h"
 #include "base/xml_index.h"
-#include "cib/cib.h"
+#include "cli/common.h"
 
 const xmlNode *history_node(const xmlNode *cib, const char *node)
 {

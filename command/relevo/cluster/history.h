@@ -6,9 +6,7 @@
 #ifndef RELEVO_HISTORY_H
 #define RELEVO_HISTORY_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stddef.h>
+#include "cli/common.h"
 
 /* The <node_state> of a node, or NULL. */
 const xmlNode *history_node(const xmlNode *cib, const char *node);

@@ -3,12 +3,7 @@
  */
 #include "cluster/host_lookup.h"
 
-#include <string.h>
-
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/message.h"
+#include "cli/common.h"
 
 #define NO_HOST       (-1)
 #define SEVERAL_HOSTS (-2)

@@ -10,9 +10,7 @@
 #ifndef RELEVO_HOST_LOOKUP_H
 #define RELEVO_HOST_LOOKUP_H
 
-#include <libxml/tree.h>
-
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/cluster_state.h"
 
 /* The position in `hosts`, or -1. */

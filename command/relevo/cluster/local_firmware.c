@@ -5,20 +5,11 @@
  */
 #include "cluster/local_firmware.h"
 
-#include <libxml/tree.h>
-#include <limits.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
 
-#include "base/cleanup.h"
-#include "base/deadline.h"
 #include "base/file.h"
 #include "base/parallel.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cluster/constraints.h"
 #include "libvirt/virt_files.h"
 #include "libvirt/virt_xml.h"

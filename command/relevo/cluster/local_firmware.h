@@ -3,9 +3,7 @@
 #ifndef RELEVO_LOCAL_FIRMWARE_H
 #define RELEVO_LOCAL_FIRMWARE_H
 
-#include <libxml/tree.h>
-
-#include "base/deadline.h"
+#include "cli/common.h"
 
 enum local_firmware {
 	LOCAL_FIRMWARE_NONE = 0, /* also if this node does not have the VM's definition */

@@ -2,12 +2,7 @@
 /* memory_use: explains the scheduler's placement in figures. It never places a service itself. */
 #include "cluster/memory_use.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-#include <strings.h>
-
-#include "base/xml.h"
-#include "cib/cib.h"
+#include "cli/common.h"
 #include "cluster/constraints.h"
 
 /* A host keeps memory for the cluster, libvirt and the qemu processes. */

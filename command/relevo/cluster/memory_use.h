@@ -6,9 +6,7 @@
 #ifndef RELEVO_MEMORY_USE_H
 #define RELEVO_MEMORY_USE_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
+#include "cli/common.h"
 #include "cluster/cluster_state.h"
 #include "cluster/node_set.h"
 

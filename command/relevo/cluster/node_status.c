@@ -2,14 +2,7 @@
 /* node_status: reads the <node> elements of the scheduler and of crm_mon. */
 #include "cluster/node_status.h"
 
-#include <errno.h>
-#include <libxml/tree.h>
-#include <stdio.h>
-#include <stdlib.h>
-
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
+#include "cli/common.h"
 #include "cluster/node_set.h"
 
 struct node_status status_next_node(const xmlNode *status, const xmlNode *previous)

@@ -6,11 +6,7 @@
 #ifndef RELEVO_NODE_STATUS_H
 #define RELEVO_NODE_STATUS_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stddef.h>
-
-#include "base/log.h"
+#include "cli/common.h"
 
 /* The strings belong to the document. For an unknown node they are empty, and all flags are false.
  */

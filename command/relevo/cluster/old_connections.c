@@ -2,10 +2,7 @@
 /* old_connections: from a private attribute, or from the CIB if the node has an older agent. */
 #include "cluster/old_connections.h"
 
-#include <stdio.h>
-#include <time.h>
-
-#include "cib/cib.h"
+#include "cli/common.h"
 #include "cluster/history.h"
 #include "cluster/private_attributes.h"
 #include "net/connection.h"

@@ -6,23 +6,10 @@
 #include "cluster/operation_state.h"
 
 #include <ctype.h>
-#include <errno.h>
-#include <libxml/tree.h>
-#include <limits.h>
 #include <signal.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <time.h>
 
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
+#include "cli/common.h"
 #include "cli/subcommand.h"
-#include "cli/words.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/history.h"
 

@@ -9,11 +9,7 @@
 #ifndef RELEVO_OPERATION_STATE_H
 #define RELEVO_OPERATION_STATE_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "base/deadline.h"
-#include "cli/words.h"
+#include "cli/common.h"
 
 /* The names of the property and of the attribute are these prefixes and the operation's key. */
 #define OPERATION_PROPERTY "relevo-unfinished-"

@@ -2,12 +2,9 @@
 /* pill_time: has fence_pill print the headers of the disks, because a disk can hang. */
 #include "cluster/pill_time.h"
 
-#include <stdlib.h>
-#include <string.h>
-
 #include "base/child.h"
-#include "cib/cib.h"
 #include "cib/fence_devices.h"
+#include "cli/common.h"
 #include "fencing/sbd_config.h"
 
 /* A time that fence_pill prints of its disks: "Timeout (msgwait)  : 10". */

@@ -3,9 +3,7 @@
 #ifndef RELEVO_PILL_TIME_H
 #define RELEVO_PILL_TIME_H
 
-#include <libxml/tree.h>
-
-#include "base/deadline.h"
+#include "cli/common.h"
 
 /*
  * Seconds that the poison-pill devices wait: msgwait or, if that is too short, until the watchdog

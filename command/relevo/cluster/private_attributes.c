@@ -2,13 +2,7 @@
 /* private_attributes: one call of attrd_updater for each name, because a query takes no pattern. */
 #include "cluster/private_attributes.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/deadline.h"
-#include "base/xml.h"
-#include "cib/cib.h"
+#include "cli/common.h"
 #include "cluster/cluster_tools.h"
 
 #define QUERY_MS 3000

@@ -6,8 +6,7 @@
 #ifndef RELEVO_PRIVATE_ATTRIBUTES_H
 #define RELEVO_PRIVATE_ATTRIBUTES_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
+#include "cli/common.h"
 
 /*
  * Returns the values of all nodes for the wanted primitives, for free(). A query that fails is left

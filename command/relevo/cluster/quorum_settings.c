@@ -2,11 +2,8 @@
 /* quorum_settings: the keys are those of votequorum(5) and corosync-qdevice(8). */
 #include "cluster/quorum_settings.h"
 
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/cleanup.h"
 #include "cib/corosync_conf.h"
+#include "cli/common.h"
 
 #define HEURISTICS     "quorum.device.heuristics"
 #define WAIT_FOR_ALL   "quorum.wait_for_all"

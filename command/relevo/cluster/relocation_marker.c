@@ -2,16 +2,11 @@
 /* relocation_marker: stores each field as an <expression> of a rule that is never evaluated. */
 #include "cluster/relocation_marker.h"
 
-#include <string.h>
 #include <sys/utsname.h>
-#include <time.h>
-#include <unistd.h>
 
-#include "base/cleanup.h"
 #include "base/process.h"
 #include "base/value.h"
-#include "base/xml.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/drain_state.h"

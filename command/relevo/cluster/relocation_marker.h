@@ -7,10 +7,7 @@
 #ifndef RELEVO_RELOCATION_MARKER_H
 #define RELEVO_RELOCATION_MARKER_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "base/deadline.h"
+#include "cli/common.h"
 
 /* The key of the lease (cluster/operation_state.h) that the command renews while it runs. */
 #define RELOCATION_LEASE "relocation"

@@ -2,15 +2,10 @@
 /* relocation_state: reads the marker, or infers a relocation from its constraints. */
 #include "cluster/relocation_state.h"
 
-#include <stdlib.h>
-#include <string.h>
 #include <sys/utsname.h>
 
-#include "base/cleanup.h"
-#include "base/host_name.h"
 #include "base/process.h"
-#include "base/xml.h"
-#include "cib/cib.h"
+#include "cli/common.h"
 #include "cli/subcommand.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/drain_state.h"

@@ -6,10 +6,7 @@
 #ifndef RELEVO_RELOCATION_STATE_H
 #define RELEVO_RELOCATION_STATE_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <time.h>
-
+#include "cli/common.h"
 #include "cluster/operation_state.h"
 #include "cluster/relocation_marker.h"
 

@@ -2,13 +2,8 @@
 /* replica_state: decides whether a DRBD replica can take over. */
 #include "cluster/replica_state.h"
 
-#include <stdio.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/xml.h"
 #include "base/xml_index.h"
-#include "cib/cib.h"
+#include "cli/common.h"
 #include "cluster/cluster_state.h"
 #include "cluster/history.h"
 #include "cluster/resource_status.h"

@@ -3,9 +3,7 @@
 #ifndef RELEVO_REPLICA_STATE_H
 #define RELEVO_REPLICA_STATE_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
+#include "cli/common.h"
 #include "cluster/cluster_state.h"
 
 /* The warning about a last good replica. It takes the DRBD resource and the node. */

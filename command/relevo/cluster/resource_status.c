@@ -2,15 +2,7 @@
 /* resource_status: reads the <resource> elements of the scheduler and of crm_mon. */
 #include "cluster/resource_status.h"
 
-#include <libxml/tree.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <strings.h>
-
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
+#include "cli/common.h"
 
 static int node_number(const xmlNode *status, const char *name)
 {

@@ -3,10 +3,7 @@
 #ifndef RELEVO_RESOURCE_STATUS_H
 #define RELEVO_RESOURCE_STATUS_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stddef.h>
-
+#include "cli/common.h"
 #include "cluster/node_set.h"
 
 struct resource_places {

@@ -7,29 +7,17 @@
 #include "cluster/scheduler.h"
 
 #include <dirent.h>
-#include <errno.h>
 #include <jansson.h>
-#include <libxml/tree.h>
-#include <limits.h>
 #include <signal.h>
 #include <stdint.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
-#include <time.h>
-#include <unistd.h>
 
 #include "base/child.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
 #include "base/digest.h"
 #include "base/file.h"
-#include "base/log.h"
 #include "base/state.h"
-#include "base/xml.h"
-#include "cib/cib.h"
+#include "cli/common.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/forecast.h"
 #include "cluster/node_status.h"

@@ -3,11 +3,7 @@
 #ifndef RELEVO_SCHEDULER_H
 #define RELEVO_SCHEDULER_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "base/deadline.h"
-#include "base/log.h"
+#include "cli/common.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/resource_status.h"
 

@@ -2,12 +2,7 @@
 /* votes: parses the reply of the helper `votes`, and computes quorum as Corosync does. */
 #include "cluster/votes.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/deadline.h"
-#include "base/host_name.h"
+#include "cli/common.h"
 #include "cluster/cluster_tools.h"
 
 /* The index of a member, or -1. */

@@ -3,10 +3,7 @@
 #ifndef RELEVO_VOTES_H
 #define RELEVO_VOTES_H
 
-#include <stdbool.h>
-
-#include "base/deadline.h"
-#include "base/host_name.h"
+#include "cli/common.h"
 #include "cluster/cluster_tools.h"
 
 /* Twice the hosts that relevo changes, so that status can still report on a larger cluster. */

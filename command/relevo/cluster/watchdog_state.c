@@ -2,15 +2,11 @@
 /* watchdog_state: reads the state of watchdog fencing from the CIB. */
 #include "cluster/watchdog_state.h"
 
-#include <libxml/tree.h>
-#include <string.h>
-
 #include "base/value.h"
-#include "cib/cib.h"
 #include "cib/corosync_conf.h"
 #include "cib/fence_devices.h"
 #include "cib/fence_levels.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/cluster_timeouts.h"
 #include "fencing/sbd_config.h"
 

@@ -3,9 +3,7 @@
 #ifndef RELEVO_WATCHDOG_STATE_H
 #define RELEVO_WATCHDOG_STATE_H
 
-#include <libxml/tree.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/cluster_timeouts.h"
 
 /* The cluster property with the last value of relevo join --network. */

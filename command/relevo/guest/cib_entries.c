@@ -5,16 +5,8 @@
 #include "guest/cib_entries.h"
 
 #include <err.h>
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <string.h>
 
-#include "base/cleanup.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/drbd/drbd_create.h"
 #include "guest/drbd/new_drbd.h"

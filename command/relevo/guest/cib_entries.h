@@ -3,9 +3,7 @@
 #ifndef RELEVO_CIB_ENTRIES_H
 #define RELEVO_CIB_ENTRIES_H
 
-#include <libxml/tree.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/cib_draft.h"
 #include "guest/drbd/new_drbd.h"
 #include "guest/guest.h"

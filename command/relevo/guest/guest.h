@@ -6,9 +6,7 @@
 #ifndef RELEVO_GUEST_H
 #define RELEVO_GUEST_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
+#include "cli/common.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/node_set.h"
 #include "drbd/drbd.h"

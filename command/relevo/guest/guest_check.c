@@ -2,10 +2,7 @@
 /* guest_check: otherwise what the second host lacks would show at the first failover. */
 #include "guest/guest_check.h"
 
-#include <libxml/tree.h>
-#include <string.h>
-
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "guest/guest.h"
 #include "guest/vm_needs.h"
 #include "libvirt/virt_xml.h"

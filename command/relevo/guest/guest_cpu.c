@@ -2,18 +2,7 @@
 /* guest_cpu: a definition without a CPU gets qemu64, on which many current systems do not boot. */
 #include "guest/guest_cpu.h"
 
-#include <libxml/tree.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/allow_list.h"
 #include "guest/guest.h"

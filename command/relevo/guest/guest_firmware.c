@@ -5,13 +5,7 @@
  */
 #include "guest/guest_firmware.h"
 
-#include <libxml/tree.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/xml.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/guest.h"
 #include "guest/guest_check.h"

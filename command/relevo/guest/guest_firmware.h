@@ -3,10 +3,7 @@
 #ifndef RELEVO_GUEST_FIRMWARE_H
 #define RELEVO_GUEST_FIRMWARE_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "guest/guest.h"
 #include "libvirt/virt_xml.h"
 #include "remote/plan.h"

@@ -3,16 +3,8 @@
  * different disks, as on hosts that were installed from one image. */
 #include "guest/guest_groups.h"
 
-#include <stdbool.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/deadline.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/format.h"
-#include "cli/message.h"
-#include "cli/words.h"
 #include "cluster/node_status.h"
 #include "guest/guest.h"
 #include "guest/guest_parts.h"

@@ -6,8 +6,7 @@
 #ifndef RELEVO_GUEST_GROUPS_H
 #define RELEVO_GUEST_GROUPS_H
 
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/guest.h"
 #include "remote/host_facts.h"
 

@@ -5,16 +5,7 @@
  */
 #include "guest/guest_identity.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stddef.h>
-#include <string.h>
-#include <strings.h>
-
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/guest.h"
 #include "guest/hypervisor.h"

@@ -3,11 +3,7 @@
 #ifndef RELEVO_GUEST_IDENTITY_H
 #define RELEVO_GUEST_IDENTITY_H
 
-#include <stdbool.h>
-#include <stddef.h>
-
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/guest.h"
 
 /* libvirt's AppArmor profile does not let a VM read below /etc. */

@@ -2,11 +2,7 @@
 /* guest_kept: the choice is made for each disk, because its replicas may be on any two hosts. */
 #include "guest/guest_kept.h"
 
-#include <stdbool.h>
-#include <stddef.h>
-#include <string.h>
-
-#include "base/host_name.h"
+#include "cli/common.h"
 #include "guest/guest.h"
 #include "guest/guest_groups.h"
 #include "guest/guest_parts.h"

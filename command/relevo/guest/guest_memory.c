@@ -3,17 +3,10 @@
 #include "guest/guest_memory.h"
 
 #include <ctype.h>
-#include <libxml/tree.h>
-#include <stdlib.h>
-#include <string.h>
 
-#include "base/cleanup.h"
 #include "base/value.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/format.h"
-#include "cli/message.h"
 #include "cli/xml_edit.h"
 #include "cluster/capacity.h"
 #include "cluster/memory_use.h"

@@ -3,10 +3,7 @@
 #ifndef RELEVO_GUEST_MEMORY_H
 #define RELEVO_GUEST_MEMORY_H
 
-#include <libxml/tree.h>
-
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/cib_entries.h"
 #include "guest/guest.h"
 

@@ -5,17 +5,7 @@
  */
 #include "guest/guest_parts.h"
 
-#include <libxml/tree.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <strings.h>
-
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "drbd/drbd.h"
 #include "guest/drbd/drbd_config.h"

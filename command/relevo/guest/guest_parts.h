@@ -3,10 +3,7 @@
 #ifndef RELEVO_GUEST_PARTS_H
 #define RELEVO_GUEST_PARTS_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/guest.h"
 #include "remote/host_facts.h"
 

@@ -5,22 +5,8 @@
  */
 #include "guest/guest_read.h"
 
-#include <errno.h>
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/node_verdict.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/allow_list.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/constraints.h"

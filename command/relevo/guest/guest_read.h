@@ -3,11 +3,7 @@
 #ifndef RELEVO_GUEST_READ_H
 #define RELEVO_GUEST_READ_H
 
-#include <stdbool.h>
-
-#include "base/deadline.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/guest.h"
 #include "remote/shell.h"
 

@@ -2,10 +2,7 @@
 /* guest_steps: groups the hosts that get the same commands or text. */
 #include "guest/guest_steps.h"
 
-#include <stdio.h>
-#include <string.h>
-
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/plain.h"
 #include "guest/guest.h"
 #include "remote/plan.h"

@@ -2,14 +2,9 @@
 /* guest_xml: reads and edits domain XML (libvirt.org/formatdomain.html) with libxml2. */
 #include "guest/guest_xml.h"
 
-#include <errno.h>
-#include <libxml/tree.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/random.h>
 
-#include "base/xml.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/vm_definition.h"
 #include "libvirt/virt_xml.h"

@@ -3,11 +3,7 @@
 #ifndef RELEVO_GUEST_XML_H
 #define RELEVO_GUEST_XML_H
 
-#include <libxml/tree.h>
-#include <limits.h>
-#include <stdbool.h>
-#include <stddef.h>
-
+#include "cli/common.h"
 #include "libvirt/virt_xml.h"
 
 /* Begins the <serial> of a disk that relevo change has added. */

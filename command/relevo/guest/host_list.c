@@ -3,14 +3,9 @@
 #include "guest/host_list.h"
 
 #include <ctype.h>
-#include <string.h>
 
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/node_verdict.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/allow_list.h"
 #include "cluster/constraints.h"

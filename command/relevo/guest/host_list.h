@@ -6,10 +6,7 @@
 #ifndef RELEVO_HOST_LIST_H
 #define RELEVO_HOST_LIST_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "cli/words.h"
+#include "cli/common.h"
 
 /* Stored as the suffix of the constraint's id: RESOURCE.allowed-hosts, -pool or -local. */
 enum host_list_kind {

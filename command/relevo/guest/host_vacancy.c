@@ -2,10 +2,7 @@
 /* host_vacancy: each host leaves a vacancy of its own, so writing it again changes nothing. */
 #include "guest/host_vacancy.h"
 
-#include <string.h>
-
-#include "base/xml.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 
 #define PREFIX "relevo-vacant."
 

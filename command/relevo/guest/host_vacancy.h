@@ -6,8 +6,7 @@
 #ifndef RELEVO_HOST_VACANCY_H
 #define RELEVO_HOST_VACANCY_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
+#include "cli/common.h"
 
 /* The name to list in place of a host, which is NULL if it is not known. */
 const char *host_vacancy_name(const char *host);

@@ -2,17 +2,7 @@
 /* hypervisor: the agent accepts a Xen VM by the parameter xmfile, or by a URI and either format. */
 #include "guest/hypervisor.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stddef.h>
-#include <string.h>
-#include <strings.h>
-
-#include "base/cleanup.h"
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "guest/hypervisor_uri.h"
 #include "guest/xen.h"
 #include "guest/xl_config.h"

@@ -3,11 +3,7 @@
 #ifndef RELEVO_HYPERVISOR_H
 #define RELEVO_HYPERVISOR_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/guest.h"
 #include "guest/vm_definition.h"
 #include "remote/host_facts.h"

@@ -3,24 +3,14 @@
 #include "guest/image.h"
 
 #include <dirent.h>
-#include <errno.h>
 #include <fcntl.h>
 #include <jansson.h>
-#include <limits.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
 
 #include "base/child.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
 #include "base/file.h"
 #include "base/json.h"
-#include "base/log.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/progress.h"
-#include "cli/words.h"
 
 #define ARGUMENTS_MAX 128
 #define SUMS_MAX      (1 << 20)

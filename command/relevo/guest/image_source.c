@@ -6,15 +6,9 @@
  */
 #include "guest/image_source.h"
 
-#include <limits.h>
-#include <stdbool.h>
-#include <stddef.h>
 #include <stdint.h>
-#include <string.h>
 
-#include "base/cleanup.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 
 /* Offsets in the footer, from Microsoft's "Virtual Hard Disk Image Format Specification". */
 #define VHD_CURRENT_SIZE 48

@@ -3,9 +3,7 @@
 #ifndef RELEVO_IMAGE_SOURCE_H
 #define RELEVO_IMAGE_SOURCE_H
 
-#include <stdbool.h>
-
-#include "cli/words.h"
+#include "cli/common.h"
 
 #define VHD_FOOTER_SIZE 512
 

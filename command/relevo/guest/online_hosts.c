@@ -2,12 +2,7 @@
 /* online_hosts: a quorum node or a load balancer has no VMs, and need not answer by ssh. */
 #include "guest/online_hosts.h"
 
-#include <libxml/tree.h>
-#include <string.h>
-
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/node_status.h"
 #include "cluster/resource_status.h"
 #include "guest/host_list.h"

@@ -3,9 +3,7 @@
 #ifndef RELEVO_ONLINE_HOSTS_H
 #define RELEVO_ONLINE_HOSTS_H
 
-#include <libxml/tree.h>
-
-#include "cli/words.h"
+#include "cli/common.h"
 
 /* The online nodes that may have VMs, including remote nodes. */
 struct words guest_list_online_hosts(const xmlNode *cib, const xmlDoc *monitor);

@@ -7,19 +7,11 @@
 
 #include <ctype.h>
 #include <glob.h>
-#include <libxml/tree.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/utsname.h>
 
-#include "base/deadline.h"
 #include "base/file.h"
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/options.h"
-#include "cli/words.h"
 #include "cli/xml_edit.h"
 #include "cluster/cluster_tools.h"
 #include "guest/drbd/drbd_config.h"

@@ -7,13 +7,7 @@
 #ifndef RELEVO_STORAGE_USERS_H
 #define RELEVO_STORAGE_USERS_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stddef.h>
-
-#include "base/deadline.h"
-#include "base/log.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "libvirt/virt_files.h"
 #include "remote/disk_places.h"
 #include "remote/shell.h"

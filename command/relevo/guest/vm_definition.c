@@ -2,14 +2,7 @@
 /* vm_definition: reads domain XML as libvirt.org/formatdomain.html describes it. */
 #include "guest/vm_definition.h"
 
-#include <libxml/tree.h>
-#include <limits.h>
-#include <stdio.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/xml.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/xl_config.h"
 #include "guest/xl_definition.h"

@@ -7,10 +7,7 @@
 #ifndef RELEVO_VM_DEFINITION_H
 #define RELEVO_VM_DEFINITION_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stddef.h>
-
+#include "cli/common.h"
 #include "libvirt/virt_files.h"
 #include "libvirt/virt_xml.h"
 

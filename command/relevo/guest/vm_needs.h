@@ -6,10 +6,7 @@
 #ifndef RELEVO_VM_NEEDS_H
 #define RELEVO_VM_NEEDS_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/vm_definition.h"
 
 /* A subcommand selects the classes that concern it. add, for example, creates the media itself. */

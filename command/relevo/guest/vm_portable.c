@@ -2,10 +2,8 @@
 /* vm_portable: lists what is known to be harmless, so an unknown element is not portable. */
 #include "guest/vm_portable.h"
 
-#include <string.h>
-
 #include "base/value.h"
-#include "base/xml.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/vm_definition.h"
 

@@ -3,8 +3,7 @@
 #ifndef RELEVO_VM_PORTABLE_H
 #define RELEVO_VM_PORTABLE_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
+#include "cli/common.h"
 
 /* Does not judge disks, interfaces and firmware, for which vm_needs.h lists what a host needs. */
 bool vm_is_portable(const xmlNode *domain);

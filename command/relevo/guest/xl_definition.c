@@ -3,17 +3,11 @@
 #include "guest/xl_definition.h"
 
 #include <arpa/inet.h>
-#include <libxml/tree.h>
 #include <netinet/in.h>
-#include <stdbool.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/socket.h>
 
-#include "base/cleanup.h"
 #include "base/value.h"
-#include "base/xml.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/xl_config.h"
 

@@ -6,10 +6,7 @@
 #ifndef RELEVO_XL_DEFINITION_H
 #define RELEVO_XL_DEFINITION_H
 
-#include <stdbool.h>
-#include <stddef.h>
-
-#include "cli/words.h"
+#include "cli/common.h"
 
 struct xl_definition {
 	const char *name;

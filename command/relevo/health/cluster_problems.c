@@ -2,10 +2,8 @@
 /* cluster_problems: finds the problems of quorum, fencing and membership, each with a remedy. */
 #include "health/cluster_problems.h"
 
-#include <stdbool.h>
-
-#include "cib/cib.h"
 #include "cib/fence_devices.h"
+#include "cli/common.h"
 #include "cluster/cluster_state.h"
 #include "cluster/node_status.h"
 #include "cluster/votes.h"

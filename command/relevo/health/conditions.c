@@ -2,16 +2,8 @@
 /* conditions: each text here is a whole sentence, so `about` is "" unless it is a node. */
 #include "health/conditions.h"
 
-#include <libxml/tree.h>
-#include <limits.h>
-#include <stdbool.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/pacemaker.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cluster/cluster_state.h"
 #include "cluster/history.h"
 #include "cluster/node_status.h"

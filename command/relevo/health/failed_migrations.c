@@ -2,17 +2,8 @@
 /* failed_migrations: a failed migration has no "last_failure" record. */
 #include "health/failed_migrations.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <time.h>
-
 #include "base/state.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/cluster_state.h"
 #include "cluster/history.h"
 #include "health/problem.h"

@@ -2,16 +2,8 @@
 /* preflight: filters the problems of the cluster by the table of what each means for an action. */
 #include "health/preflight.h"
 
-#include <libxml/tree.h>
-#include <stdarg.h>
-#include <stdlib.h>
-#include <string.h>
-#include <time.h>
-
-#include "base/host_name.h"
-#include "cib/cib.h"
 #include "cib/fence_devices.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cluster/constraints.h"
 #include "cluster/node_status.h"
 #include "health/cluster_problems.h"

@@ -6,11 +6,7 @@
 #ifndef RELEVO_PREFLIGHT_H
 #define RELEVO_PREFLIGHT_H
 
-#include <stdbool.h>
-#include <stdio.h>
-
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "health/problem.h"

@@ -2,18 +2,10 @@
 /* preflight_live: asks the fencer about its devices, and Corosync about its votes. */
 #include "health/preflight_live.h"
 
-#include <stdbool.h>
-#include <stdlib.h>
-#include <string.h>
-#include <strings.h>
-
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/fence_devices.h"
 #include "cib/fence_levels.h"
 #include "cib/pacemaker.h"
+#include "cli/common.h"
 #include "cli/subcommand.h"
 #include "cluster/constraints.h"
 #include "cluster/votes.h"

@@ -2,11 +2,7 @@
 /* problem: passes each problem to the finder's taker. */
 #include "health/problem.h"
 
-#include <stdarg.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
+#include "cli/common.h"
 #include "cli/quote.h"
 
 struct problem_subject about_cluster(void)

@@ -2,18 +2,8 @@
 /* resource_problems: finds degraded, unmanaged and failed resources, each with a remedy. */
 #include "health/resource_problems.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <strings.h>
-#include <time.h>
-
 #include "base/state.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/format.h"
 #include "cluster/data_records.h"
 #include "cluster/history.h"

@@ -4,12 +4,8 @@
  */
 #include "relocate/disk_rewrite.h"
 
-#include <string.h>
-
 #include "balancing/served.h"
-#include "base/host_name.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/subcommand.h"
 #include "cluster/activity.h"
 #include "cluster/cluster_tools.h"

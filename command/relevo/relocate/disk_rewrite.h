@@ -7,10 +7,7 @@
 #ifndef RELEVO_DISK_REWRITE_H
 #define RELEVO_DISK_REWRITE_H
 
-#include <stdbool.h>
-
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/operation_state.h"
 #include "relocate/target_role.h"
 #include "remote/operation.h"

@@ -2,13 +2,7 @@
 /* failback_check: a ban has the id that crm_resource --ban gives it, so that --clear removes it. */
 #include "relocate/failback_check.h"
 
-#include <libxml/tree.h>
-#include <string.h>
-
-#include "base/deadline.h"
-#include "base/log.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/cib_draft.h"
 #include "relocate/migration_targets.h"

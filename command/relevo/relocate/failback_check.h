@@ -7,9 +7,7 @@
 #ifndef RELEVO_FAILBACK_CHECK_H
 #define RELEVO_FAILBACK_CHECK_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
+#include "cli/common.h"
 #include "relocate/relocation.h"
 #include "relocate/service_moves.h"
 

@@ -2,14 +2,8 @@
 /* guest_domain: the VM's file on its host says which domain the resource is. */
 #include "relocate/guest_domain.h"
 
-#include <stdio.h>
-#include <string.h>
-
-#include "base/cleanup.h"
 #include "base/state.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/subcommand.h"
 #include "guest/guest_read.h"
 #include "guest/hypervisor.h"

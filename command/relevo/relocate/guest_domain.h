@@ -3,10 +3,7 @@
 #ifndef RELEVO_GUEST_DOMAIN_H
 #define RELEVO_GUEST_DOMAIN_H
 
-#include <stdbool.h>
-
-#include "base/deadline.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "guest/guest.h"
 
 /* ocf:heartbeat:Xen starts a VM without libvirt, which then does not know it. */

@@ -2,16 +2,9 @@
 /* migration_estimate: the VMs share one link, so their durations add up, also in parallel. */
 #include "relocate/migration_estimate.h"
 
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/deadline.h"
 #include "base/value.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/format.h"
-#include "cli/message.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/history.h"
 #include "relocate/migration_limit.h"

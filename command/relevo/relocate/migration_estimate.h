@@ -3,9 +3,7 @@
 #ifndef RELEVO_MIGRATION_ESTIMATE_H
 #define RELEVO_MIGRATION_ESTIMATE_H
 
-#include <libxml/tree.h>
-#include <stdio.h>
-
+#include "cli/common.h"
 #include "relocate/migrations.h"
 
 /*

@@ -2,9 +2,7 @@
 /* migration_limit: the temporary property set. One that stays behind only keeps a safe value. */
 #include "relocate/migration_limit.h"
 
-#include <string.h>
-
-#include "cib/cib.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/cib_draft.h"
 #include "cluster/cluster_tools.h"

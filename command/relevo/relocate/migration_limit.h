@@ -6,11 +6,7 @@
 #ifndef RELEVO_MIGRATION_LIMIT_H
 #define RELEVO_MIGRATION_LIMIT_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "base/deadline.h"
-#include "base/log.h"
+#include "cli/common.h"
 
 /* How many of this many VMs will migrate at a time. */
 int migration_limit_concurrency(const xmlDoc *cib, int vms);

@@ -2,11 +2,7 @@
 /* migration_order: Pacemaker applies an ordering of two starts to their migrations, too. */
 #include "relocate/migration_order.h"
 
-#include <string.h>
-
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/cib_draft.h"
 #include "cluster/cluster_tools.h"

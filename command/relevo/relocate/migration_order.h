@@ -7,11 +7,7 @@
 #ifndef RELEVO_MIGRATION_ORDER_H
 #define RELEVO_MIGRATION_ORDER_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "base/deadline.h"
-#include "base/log.h"
+#include "cli/common.h"
 #include "relocate/migrations.h"
 
 /* Writes the orderings to the live CIB. Returns 1, 0 if none is needed, or -errno and `why`. */

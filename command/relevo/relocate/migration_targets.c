@@ -2,14 +2,7 @@
 /* migration_targets: asks all hosts in parallel what they lack for the VMs that will move. */
 #include "relocate/migration_targets.h"
 
-#include <stdbool.h>
-#include <string.h>
-
-#include "base/deadline.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/cluster_tools.h"
 #include "guest/definition_path.h"
 #include "guest/hypervisor.h"

@@ -6,10 +6,7 @@
 #ifndef RELEVO_MIGRATION_TARGETS_H
 #define RELEVO_MIGRATION_TARGETS_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "relocate/service_moves.h"
 
 /*

@@ -2,19 +2,9 @@
 /* migrations: follows each announced migration in the scheduler's status and in the history. */
 #include "relocate/migrations.h"
 
-#include <errno.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/log.h"
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/migration_records.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/format.h"
-#include "cli/message.h"
-#include "cli/words.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/constraints.h"
 #include "cluster/history.h"

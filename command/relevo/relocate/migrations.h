@@ -7,10 +7,7 @@
 #ifndef RELEVO_MIGRATIONS_H
 #define RELEVO_MIGRATIONS_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-
+#include "cli/common.h"
 #include "relocate/service_moves.h"
 
 enum migration_state { MIGRATION_QUEUED, MIGRATION_RUNNING, MIGRATION_ARRIVED };

@@ -7,30 +7,21 @@
  */
 #include "relocate/probe.h"
 
-#include <errno.h>
-#include <libxml/tree.h>
 #include <netinet/in.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdint.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/types.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
 #include "balancing/served.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
 #include "base/file.h"
 #include "base/value.h"
-#include "base/xml.h"
-#include "cib/cib.h"
+#include "cli/common.h"
 #include "cluster/cluster_tools.h"
 #include "net/prefix.h"
 #include "net/service.h"

@@ -6,10 +6,9 @@
 #ifndef RELEVO_PROBE_H
 #define RELEVO_PROBE_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
 #include <sys/types.h>
 
+#include "cli/common.h"
 #include "net/prefix.h"
 
 #define PROBE_OUTAGES 1024 /* of a target; see probe_find_overflow() */

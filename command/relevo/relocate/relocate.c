@@ -3,20 +3,9 @@
  */
 #include "relocate/relocate.h"
 
-#include <errno.h>
-#include <libxml/tree.h>
 #include <poll.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
-#include <time.h>
 
-#include "base/deadline.h"
-#include "base/log.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/conflicts.h"

@@ -2,18 +2,9 @@
 /* relocate_resume: takes over a relocation whose process has ended. */
 #include "relocate/relocate_resume.h"
 
-#include <errno.h>
-#include <string.h>
-#include <time.h>
-
-#include "base/cleanup.h"
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/fence_levels.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/prompt.h"
-#include "cli/words.h"
 #include "cluster/activity.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/drain_state.h"

@@ -6,10 +6,7 @@
 #ifndef RELEVO_RELOCATE_RESUME_H
 #define RELEVO_RELOCATE_RESUME_H
 
-#include <stdbool.h>
-#include <stdio.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/relocation_marker.h"
 
 struct resumption {

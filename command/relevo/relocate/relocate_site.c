@@ -2,12 +2,7 @@
 /* relocate_site: resolves a site or node name to the nodes that services must leave. */
 #include "relocate/relocate_site.h"
 
-#include <libxml/tree.h>
-#include <string.h>
-
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "relocate/relocation.h"
 #include "relocate/timed_constraints.h"
 

@@ -2,19 +2,11 @@
 /* relocation: polls the cluster up to five times a second, and records what goes wrong. */
 #include "relocate/relocation.h"
 
-#include <errno.h>
-#include <libxml/tree.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stdbool.h>
-#include <string.h>
 #include <sys/resource.h>
-#include <time.h>
 
-#include "base/deadline.h"
-#include "base/log.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/scheduler.h"
 #include "relocate/migrations.h"
 #include "relocate/relocation_record.h"

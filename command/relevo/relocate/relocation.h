@@ -3,14 +3,9 @@
 #ifndef RELEVO_RELOCATION_H
 #define RELEVO_RELOCATION_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
 #include <sys/types.h>
-#include <time.h>
 
-#include "base/log.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/relocation_marker.h"
 #include "relocate/migrations.h"
 #include "relocate/relocation_record.h"

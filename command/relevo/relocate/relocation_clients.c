@@ -3,16 +3,7 @@
  * behind. */
 #include "relocate/relocation_clients.h"
 
-#include <errno.h>
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdlib.h>
-
-#include "base/deadline.h"
-#include "base/log.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/old_connections.h"
 #include "relocate/probe.h"

@@ -2,24 +2,15 @@
 /* relocation_fencing: fencing cannot be cancelled, so no signal ends these waits. */
 #include "relocate/relocation_fencing.h"
 
-#include <errno.h>
-#include <libxml/tree.h>
-#include <limits.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/types.h>
 #include <sys/wait.h>
-#include <time.h>
-#include <unistd.h>
 
 #include "base/child.h"
-#include "base/deadline.h"
 #include "cib/fence_devices.h"
 #include "cib/fence_forecast.h"
 #include "cib/fence_levels.h"
 #include "cib/pacemaker.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/node_status.h"
 #include "cluster/scheduler.h"
 #include "relocate/relocation.h"

@@ -3,15 +3,7 @@
  * relocation. */
 #include "relocate/relocation_migrations.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
-
-#include "base/deadline.h"
-#include "base/log.h"
-#include "cib/cib.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/cluster_tools.h"
 #include "relocate/migration_estimate.h"
 #include "relocate/migration_limit.h"

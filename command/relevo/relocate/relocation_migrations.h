@@ -3,10 +3,7 @@
 #ifndef RELEVO_RELOCATION_MIGRATIONS_H
 #define RELEVO_RELOCATION_MIGRATIONS_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-
+#include "cli/common.h"
 #include "relocate/relocation.h"
 #include "relocate/service_moves.h"
 

@@ -3,9 +3,7 @@
 #ifndef RELEVO_RELOCATION_RECORD_H
 #define RELEVO_RELOCATION_RECORD_H
 
-#include <time.h>
-
-#include "base/log.h"
+#include "cli/common.h"
 #include "cluster/cluster_tools.h"
 #include "relocate/probe.h"
 #include "relocate/service_moves.h"

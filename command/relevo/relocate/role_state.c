@@ -2,12 +2,7 @@
 /* role_state: reads the CIB, and the scheduler's reply to it. */
 #include "relocate/role_state.h"
 
-#include <string.h>
-
-#include "base/deadline.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/subcommand.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/history.h"

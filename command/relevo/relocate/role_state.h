@@ -3,11 +3,7 @@
 #ifndef RELEVO_ROLE_STATE_H
 #define RELEVO_ROLE_STATE_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "base/log.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "remote/operation.h"
 
 /* The options of start, stop and restart. */

@@ -3,15 +3,10 @@
 #include "relocate/role_wait.h"
 
 #include <poll.h>
-#include <stdio.h>
 
 #include "balancing/served.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/xml.h"
 #include "base/xml_index.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cluster/resource_status.h"
 #include "cluster/scheduler.h"
 #include "relocate/guest_domain.h"

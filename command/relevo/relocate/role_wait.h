@@ -3,9 +3,7 @@
 #ifndef RELEVO_ROLE_WAIT_H
 #define RELEVO_ROLE_WAIT_H
 
-#include <stdbool.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "relocate/role_state.h"
 
 /* Waits until the service runs or is stopped, and prints that. EXIT_PROBLEM if it does not. */

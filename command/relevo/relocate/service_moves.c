@@ -2,15 +2,7 @@
 /* service_moves: compares the scheduler's replies before and during a relocation. */
 #include "relocate/service_moves.h"
 
-#include <libxml/tree.h>
-#include <stdio.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/node_status.h"
 #include "cluster/resource_status.h"
 #include "cluster/scheduler.h"

@@ -6,9 +6,7 @@
 #ifndef RELEVO_SERVICE_MOVES_H
 #define RELEVO_SERVICE_MOVES_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
+#include "cli/common.h"
 
 enum move_kind { MOVE_PRIMITIVE, MOVE_CLONE, MOVE_PROMOTED };
 

@@ -2,9 +2,7 @@
 /* start_guard: deals with what an interrupted restore, rollback or backup has left of a VM. */
 #include "relocate/start_guard.h"
 
-#include <time.h>
-
-#include "cib/cib.h"
+#include "cli/common.h"
 #include "cluster/activity.h"
 #include "cluster/conflicts.h"
 #include "guest/host_list.h"

@@ -3,10 +3,7 @@
 #ifndef RELEVO_START_GUARD_H
 #define RELEVO_START_GUARD_H
 
-#include <libxml/tree.h>
-
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "remote/operation.h"
 
 /* Refuses a VM whose disks an unfinished restore or removal has touched. */

@@ -3,15 +3,10 @@
 #include "relocate/target_role.h"
 
 #include <poll.h>
-#include <stdio.h>
-#include <string.h>
-#include <strings.h>
 
 #include "balancing/served.h"
-#include "base/xml.h"
 #include "base/xml_index.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/prompt.h"
 #include "cli/subcommand.h"
 #include "cli/xml_edit.h"

@@ -7,10 +7,7 @@
 #ifndef RELEVO_TARGET_ROLE_H
 #define RELEVO_TARGET_ROLE_H
 
-#include <stdbool.h>
-
-#include "base/deadline.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "relocate/role_state.h"
 
 #define ROLE_FORCE_OPTION                                                                                                                  \

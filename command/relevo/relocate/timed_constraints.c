@@ -5,15 +5,7 @@
  */
 #include "relocate/timed_constraints.h"
 
-#include <libxml/tree.h>
-#include <string.h>
-#include <time.h>
-
-#include "base/deadline.h"
-#include "base/log.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/cib_draft.h"
 #include "cluster/cluster_tools.h"

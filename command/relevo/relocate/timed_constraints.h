@@ -7,12 +7,7 @@
 #ifndef RELEVO_TIMED_CONSTRAINTS_H
 #define RELEVO_TIMED_CONSTRAINTS_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <time.h>
-
-#include "base/deadline.h"
-#include "base/log.h"
+#include "cli/common.h"
 #include "cluster/node_set.h"
 #include "cluster/relocation_marker.h"
 #include "cluster/relocation_state.h"

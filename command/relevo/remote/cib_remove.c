@@ -5,19 +5,9 @@
  */
 #include "remote/cib_remove.h"
 
-#include <libxml/tree.h>
 #include <regex.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
-#include "base/cleanup.h"
-#include "base/log.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/cib_draft.h"
 

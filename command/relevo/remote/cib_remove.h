@@ -3,10 +3,7 @@
 #ifndef RELEVO_CIB_REMOVE_H
 #define RELEVO_CIB_REMOVE_H
 
-#include <libxml/tree.h>
-
-#include "base/log.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/cib_draft.h"
 
 /*

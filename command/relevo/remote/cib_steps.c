@@ -2,9 +2,7 @@
 /* cib_steps: a patch cannot add to a section that is missing, so an update creates that first. */
 #include "remote/cib_steps.h"
 
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "remote/shell.h"
 

@@ -2,11 +2,7 @@
 /* disk_places: compares paths by what their host has reported of them. */
 #include "remote/disk_places.h"
 
-#include <stdlib.h>
-#include <string.h>
-
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "remote/reply.h"
 #include "remote/volume.h"
 

@@ -6,21 +6,11 @@
  */
 #include "remote/hold_ban.h"
 
-#include <errno.h>
-#include <libxml/tree.h>
-#include <string.h>
 #include <sys/file.h>
-#include <time.h>
-#include <unistd.h>
 
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/host_name.h"
 #include "base/state.h"
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/constraint_lookup.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/cib_draft.h"
 #include "cluster/cluster_tools.h"

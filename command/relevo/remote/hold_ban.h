@@ -6,9 +6,7 @@
 #ifndef RELEVO_HOLD_BAN_H
 #define RELEVO_HOLD_BAN_H
 
-#include <stdbool.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/activity.h"
 #include "remote/hold_replicas.h"
 

@@ -5,13 +5,9 @@
  */
 #include "remote/hold_replicas.h"
 
-#include <errno.h>
 #include <fcntl.h>
 
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "drbd/fence_view.h"
 #include "drbd/mirror_promotion.h"
 

@@ -3,10 +3,7 @@
 #ifndef RELEVO_HOLD_REPLICAS_H
 #define RELEVO_HOLD_REPLICAS_H
 
-#include <libxml/tree.h>
-
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 
 struct hold_replicas {
 	struct words names;

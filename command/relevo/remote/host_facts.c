@@ -2,18 +2,7 @@
 /* host_facts: parses the reply of relevo_host_facts in scripts/facts.sh. */
 #include "remote/host_facts.h"
 
-#include <libxml/tree.h>
-#include <limits.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/xml.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/hypervisor_uri.h"
 #include "net/prefix.h"
 #include "remote/reply.h"

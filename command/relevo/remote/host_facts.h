@@ -3,11 +3,7 @@
 #ifndef RELEVO_HOST_FACTS_H
 #define RELEVO_HOST_FACTS_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stddef.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
 

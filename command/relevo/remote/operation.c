@@ -4,28 +4,15 @@
 
 #include <ctype.h>
 #include <fcntl.h>
-#include <libxml/tree.h>
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <time.h>
-#include <unistd.h>
 
 #include "base/child.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/log.h"
-#include "cib/cib.h"
 #include "cib/corosync_conf.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/repeat_command.h"
 #include "cli/subcommand.h"
-#include "cli/words.h"
 #include "cluster/activity.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/operation_state.h"

@@ -10,10 +10,7 @@
 #ifndef RELEVO_OPERATION_H
 #define RELEVO_OPERATION_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "cli/words.h"
+#include "cli/common.h"
 
 struct operation {
 	/* The subcommand may set these. */

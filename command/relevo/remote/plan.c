@@ -3,13 +3,9 @@
 #include "remote/plan.h"
 
 #include <ctype.h>
-#include <stdarg.h>
-#include <stdio.h>
-#include <string.h>
 
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/plain.h"
-#include "cli/words.h"
 #include "remote/script_library.h"
 #include "remote/shell.h"
 

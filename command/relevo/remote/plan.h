@@ -7,9 +7,7 @@
 #ifndef RELEVO_PLAN_H
 #define RELEVO_PLAN_H
 
-#include <stdbool.h>
-#include <stdio.h>
-
+#include "cli/common.h"
 #include "remote/shell.h"
 
 enum step_outcome { STEP_NOT_RUN, STEP_RAN, STEP_SKIPPED };

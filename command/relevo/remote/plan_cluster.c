@@ -2,15 +2,7 @@
 /* plan_cluster: turns the cluster's state into the hosts of a plan. */
 #include "remote/plan_cluster.h"
 
-#include <errno.h>
-#include <string.h>
-
-#include "base/deadline.h"
-#include "base/host_name.h"
-#include "base/log.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/cluster_tools.h"

@@ -3,11 +3,7 @@
 #ifndef RELEVO_PLAN_CLUSTER_H
 #define RELEVO_PLAN_CLUSTER_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "base/deadline.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/cluster_tools.h"

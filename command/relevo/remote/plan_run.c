@@ -4,27 +4,17 @@
  */
 #include "remote/plan_run.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/file.h>
-#include <unistd.h>
 
 #include "base/child.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/host_name.h"
 #include "base/state.h"
 #include "base/value.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/progress.h"
 #include "cli/prompt.h"
-#include "cli/words.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/conflicts.h"
 #include "remote/operation.h"

@@ -3,10 +3,8 @@
 #ifndef RELEVO_PLAN_RUN_H
 #define RELEVO_PLAN_RUN_H
 
-#include <stdbool.h>
-
 #include "base/state.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "remote/plan.h"
 
 /* The options of each subcommand that has a plan. */

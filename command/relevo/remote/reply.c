@@ -2,10 +2,7 @@
 /* reply: a part begins with the byte 1, which cannot occur in XML. */
 #include "remote/reply.h"
 
-#include <string.h>
-
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 
 const char *reply_part(const char *text, const char *name, size_t *ret_size)
 {

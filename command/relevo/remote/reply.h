@@ -3,10 +3,7 @@
 #ifndef RELEVO_REPLY_H
 #define RELEVO_REPLY_H
 
-#include <stdbool.h>
-#include <stddef.h>
-
-#include "cli/words.h"
+#include "cli/common.h"
 
 /*
  * The first part whose heading is `name`, or begins with that word. The part does not end in a

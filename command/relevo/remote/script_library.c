@@ -5,11 +5,7 @@
  */
 #include "remote/script_library.h"
 
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 
 #define PREFIX "relevo_"
 

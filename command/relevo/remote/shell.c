@@ -2,16 +2,8 @@
 /* shell: builds quoted command lines. */
 #include "remote/shell.h"
 
-#include <stdarg.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/quote.h"
-#include "cli/words.h"
 #include "remote/script_library.h"
 
 static void put_word(FILE *line, const char *word)

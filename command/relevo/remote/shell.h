@@ -6,8 +6,7 @@
 #ifndef RELEVO_SHELL_H
 #define RELEVO_SHELL_H
 
-#include <stdarg.h>
-#include <stdio.h>
+#include "cli/common.h"
 
 /* Commands, one per line, in the arena. The first that fails ends them. Zeroed: there are none. */
 struct commands {

@@ -5,24 +5,13 @@
  */
 #include "remote/ssh.h"
 
-#include <errno.h>
-#include <limits.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
 
 #include "base/child.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/host_name.h"
-#include "base/log.h"
 #include "base/state.h"
 #include "cib/corosync_conf.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/quote.h"
-#include "cli/words.h"
 #include "cluster/cluster_tools.h"
 #include "remote/script_library.h"
 #include "remote/shell.h"

@@ -3,11 +3,7 @@
 #ifndef RELEVO_SSH_H
 #define RELEVO_SSH_H
 
-#include <stddef.h>
-
-#include "base/deadline.h"
-#include "base/host_name.h"
-#include "base/log.h"
+#include "cli/common.h"
 #include "remote/shell.h"
 
 #define PLAN_HOSTS CLUSTER_HOSTS_MAX /* the size of a table with a row for each host */

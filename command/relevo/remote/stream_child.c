@@ -6,22 +6,18 @@
  */
 #include "remote/stream_child.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <jansson.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/time.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
 #include "base/json.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 
 #define OUTPUT_MAX    16384
 #define STALL_SECONDS 1800

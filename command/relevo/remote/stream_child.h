@@ -7,11 +7,9 @@
 #ifndef RELEVO_STREAM_CHILD_H
 #define RELEVO_STREAM_CHILD_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
-#include "base/log.h"
-#include "cli/words.h"
+#include "cli/common.h"
 
 struct stream_child {
 	const char *program;

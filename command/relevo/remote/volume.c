@@ -2,10 +2,7 @@
 /* volume: the only place where the paths of disks are compared. */
 #include "remote/volume.h"
 
-#include <stdio.h>
-#include <string.h>
-
-#include "base/cleanup.h"
+#include "cli/common.h"
 
 /*
  * Copies one name out of a device-mapper name, in which LVM doubles each hyphen. Returns the

@@ -5,16 +5,11 @@
  */
 #include "remote/volume_hold.h"
 
-#include <errno.h>
 #include <signal.h>
-#include <stdio.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "drbd/device_writer.h"
 #include "guest/shared_volumes.h"
 #include "remote/hold_ban.h"

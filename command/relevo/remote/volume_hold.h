@@ -3,9 +3,7 @@
 #ifndef RELEVO_VOLUME_HOLD_H
 #define RELEVO_VOLUME_HOLD_H
 
-#include <stdbool.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "remote/hold_replicas.h"
 
 /*

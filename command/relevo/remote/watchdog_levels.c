@@ -2,18 +2,10 @@
 /* watchdog_levels: levels and options that the administrator has set stay as they are. */
 #include "remote/watchdog_levels.h"
 
-#include <libxml/tree.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/fence_devices.h"
 #include "cib/fence_kinds.h"
 #include "cib/fence_levels.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/cib_draft.h"
 

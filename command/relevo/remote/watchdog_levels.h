@@ -7,8 +7,7 @@
 #ifndef RELEVO_WATCHDOG_LEVELS_H
 #define RELEVO_WATCHDOG_LEVELS_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
+#include "cli/common.h"
 
 /* True if the CIB has such levels. */
 bool watchdog_levels_exist(const xmlNode *cib);

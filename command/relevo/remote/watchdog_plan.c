@@ -2,16 +2,10 @@
 /* watchdog_plan: no step is rolled back. After an interruption the same command resumes. */
 #include "remote/watchdog_plan.h"
 
-#include <libxml/tree.h>
-
 #include "base/value.h"
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/corosync_conf.h"
 #include "cib/fence_levels.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/quorum_settings.h"
 #include "remote/plan.h"
 #include "remote/watchdog_levels.h"

@@ -9,10 +9,7 @@
 #ifndef RELEVO_WATCHDOG_PLAN_H
 #define RELEVO_WATCHDOG_PLAN_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/cluster_timeouts.h"
 #include "remote/plan.h"
 

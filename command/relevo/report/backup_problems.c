@@ -3,12 +3,8 @@
  */
 #include "report/backup_problems.h"
 
-#include <libxml/tree.h>
-#include <time.h>
-
 #include "base/state.h"
-#include "base/xml.h"
-#include "cib/cib.h"
+#include "cli/common.h"
 #include "cli/format.h"
 #include "cluster/data_records.h"
 #include "health/problem.h"

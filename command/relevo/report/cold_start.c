@@ -2,11 +2,7 @@
 /* cold_start: a replica that comes up without its peer is Consistent, and may be out of date. */
 #include "report/cold_start.h"
 
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
-
-#include "base/xml.h"
+#include "cli/common.h"
 #include "cluster/cluster_state.h"
 #include "cluster/constraints.h"
 #include "cluster/history.h"

@@ -3,9 +3,7 @@
 #ifndef RELEVO_COLD_START_H
 #define RELEVO_COLD_START_H
 
-#include <stdbool.h>
-#include <stddef.h>
-
+#include "cli/common.h"
 #include "cluster/cluster_state.h"
 
 /*

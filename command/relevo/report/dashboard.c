@@ -7,19 +7,13 @@
 #include "report/dashboard.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/utsname.h>
-#include <time.h>
 
-#include "base/deadline.h"
 #include "base/digest.h"
 #include "base/state.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/plain.h"
-#include "cli/words.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "report/dashboard_history.h"

@@ -7,9 +7,8 @@
 #define RELEVO_DASHBOARD_H
 
 #include <jansson.h>
-#include <stdio.h>
 
-#include "base/deadline.h"
+#include "cli/common.h"
 #include "cluster/cluster_query.h"
 
 #define DASHBOARD_MAX (16 << 20) /* bytes */

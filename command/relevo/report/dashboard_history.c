@@ -6,16 +6,10 @@
 #include "report/dashboard_history.h"
 
 #include <jansson.h>
-#include <limits.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <time.h>
 
 #include "base/file.h"
 #include "base/state.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/quote.h"
 #include "cluster/cluster_state.h"
 #include "report/drill_report.h"

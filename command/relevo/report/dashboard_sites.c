@@ -6,16 +6,7 @@
  */
 #include "report/dashboard_sites.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/log.h"
-#include "base/xml.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/constraints.h"

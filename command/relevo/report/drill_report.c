@@ -6,21 +6,12 @@
 #include "report/drill_report.h"
 
 #include <dirent.h>
-#include <errno.h>
 #include <fcntl.h>
 #include <jansson.h>
-#include <limits.h>
-#include <stdio.h>
-#include <string.h>
-#include <time.h>
-#include <unistd.h>
 
-#include "base/cleanup.h"
-#include "base/deadline.h"
 #include "base/file.h"
 #include "base/json.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "relocate/probe.h"
 #include "relocate/relocation_record.h"
 #include "relocate/service_moves.h"

@@ -4,10 +4,8 @@
 #define RELEVO_DRILL_REPORT_H
 
 #include <jansson.h>
-#include <limits.h>
-#include <stdbool.h>
-#include <stdio.h>
 
+#include "cli/common.h"
 #include "relocate/relocation_record.h"
 
 /* The JSON flags: seconds get two decimals, not seventeen. */

@@ -6,13 +6,7 @@
  */
 #include "report/drill_svg.h"
 
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/plain.h"
 #include "ocf/metadata.h"
 #include "relocate/probe.h"

@@ -3,12 +3,9 @@
 #include "report/html.h"
 
 #include <nettle/base64.h>
-#include <stdarg.h>
 #include <stdint.h>
-#include <stdio.h>
-#include <string.h>
 
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/plain.h"
 #include "ocf/metadata.h"
 

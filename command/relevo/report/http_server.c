@@ -2,18 +2,11 @@
 /* http_server: reads one HTTP request from a socket, and writes the response. */
 #include "report/http_server.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
-#include <stdio.h>
-#include <string.h>
-#include <strings.h>
 #include <sys/socket.h>
-#include <time.h>
-#include <unistd.h>
 
-#include "base/deadline.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "report/dashboard.h"
 
 static const char *reason_phrase(int status)

@@ -3,10 +3,7 @@
 #ifndef RELEVO_HTTP_SERVER_H
 #define RELEVO_HTTP_SERVER_H
 
-#include <stdbool.h>
-#include <stddef.h>
-
-#include "base/deadline.h"
+#include "cli/common.h"
 
 #define HTTP_REQUEST_MAX (16 * 1024)
 

@@ -2,10 +2,7 @@
 /* notifier_state: all nodes read the same attributes, so they agree on the order of the senders. */
 #include "report/notifier_state.h"
 
-#include <stdbool.h>
-#include <stdlib.h>
-#include <string.h>
-
+#include "cli/common.h"
 #include "cluster/cluster_state.h"
 #include "cluster/history.h"
 #include "cluster/resource_status.h"

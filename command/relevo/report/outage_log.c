@@ -5,23 +5,12 @@
  */
 #include "report/outage_log.h"
 
-#include <errno.h>
 #include <jansson.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
-#include <time.h>
-#include <unistd.h>
 
-#include "base/cleanup.h"
-#include "base/deadline.h"
 #include "base/file.h"
 #include "base/state.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/cluster_state.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/history.h"

@@ -2,18 +2,12 @@
 /* power_state: without Pacemaker, the evidence is a state file, a process, or a job of systemd. */
 #include "report/power_state.h"
 
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/types.h>
-#include <time.h>
 
 #include "base/child.h"
-#include "base/deadline.h"
-#include "base/log.h"
 #include "base/process.h"
 #include "base/state.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/quote.h"
 #include "cluster/cluster_tools.h"
 #include "fencing/sbd_config.h"

@@ -3,9 +3,7 @@
 #ifndef RELEVO_POWER_STATE_H
 #define RELEVO_POWER_STATE_H
 
-#include <stdbool.h>
-
-#include "base/log.h"
+#include "cli/common.h"
 #include "health/problem.h"
 
 void find_unfinished_shutdown(struct finder *finder);

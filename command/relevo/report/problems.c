@@ -7,16 +7,10 @@
 #include "report/problems.h"
 
 #include <jansson.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <time.h>
 
 #include "base/key_table.h"
 #include "base/state.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/forecast.h"

@@ -3,13 +3,8 @@
 #include "report/prometheus.h"
 
 #include <jansson.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
-#include "base/cleanup.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/plain.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"

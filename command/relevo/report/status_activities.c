@@ -3,20 +3,13 @@
 #include "report/status_activities.h"
 
 #include <ctype.h>
-#include <stdbool.h>
-#include <stdlib.h>
-#include <string.h>
-#include <time.h>
 
 #include "base/state.h"
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/corosync_conf.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/format.h"
 #include "cli/plain.h"
 #include "cli/quote.h"
-#include "cli/words.h"
 #include "cluster/activity.h"
 #include "cluster/constraints.h"
 #include "cluster/drain_state.h"

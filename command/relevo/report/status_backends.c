@@ -6,19 +6,11 @@
 #include "report/status_backends.h"
 
 #include <jansson.h>
-#include <libxml/tree.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <time.h>
 
 #include "balancing/served.h"
 #include "balancing/service_backends.h"
 #include "balancing/service_context.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/history.h"

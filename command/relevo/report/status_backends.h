@@ -7,10 +7,9 @@
 #define RELEVO_STATUS_BACKENDS_H
 
 #include <jansson.h>
-#include <libxml/tree.h>
-#include <stdbool.h>
 
 #include "balancing/served.h"
+#include "cli/common.h"
 #include "cluster/cluster_query.h"
 #include "cluster/node_set.h"
 #include "health/problem.h"

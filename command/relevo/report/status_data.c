@@ -2,11 +2,7 @@
 /* status_data: formats the records of cluster/data_records.h. */
 #include "report/status_data.h"
 
-#include <stdbool.h>
-#include <stdio.h>
-
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cluster/cluster_state.h"
 #include "cluster/data_records.h"
 #include "report/status_format.h"

@@ -2,14 +2,7 @@
 /* status_format: the texts that `relevo status` and the dashboard share. */
 #include "report/status_format.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/log.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/format.h"
 #include "cli/plain.h"
 #include "cluster/cluster_query.h"

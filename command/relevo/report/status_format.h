@@ -3,10 +3,7 @@
 #ifndef RELEVO_STATUS_FORMAT_H
 #define RELEVO_STATUS_FORMAT_H
 
-#include <stdbool.h>
-#include <stdio.h>
-
-#include "base/deadline.h"
+#include "cli/common.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/resource_status.h"

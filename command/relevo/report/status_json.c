@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* status_json: the output of `relevo status --json`. */
 #include "report/status_json.h"
+#include "cli/common.h"
 #include "report/cold_start.h"
 
-#include <errno.h>
 #include <jansson.h>
-#include <stdbool.h>
-#include <stdio.h>
 
-#include "cib/cib.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/data_records.h"

@@ -2,14 +2,8 @@
 /* status_memory: a failure gets one line for each way in which its VMs would lack memory. */
 #include "report/status_memory.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/xml.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/format.h"
-#include "cli/words.h"
 #include "cluster/allow_list.h"
 #include "cluster/constraints.h"
 #include "cluster/memory_use.h"

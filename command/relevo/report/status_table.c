@@ -3,15 +3,10 @@
 #include "report/status_table.h"
 
 #include <jansson.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
-#include <time.h>
 
-#include "base/log.h"
 #include "base/state.h"
 #include "cib/fence_devices.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/plain.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"

@@ -3,23 +3,14 @@
 #include "storage/backup_files.h"
 
 #include <dirent.h>
-#include <errno.h>
 #include <fcntl.h>
-#include <libxml/tree.h>
 #include <stdint.h>
-#include <stdio.h>
-#include <string.h>
-#include <strings.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "base/child.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
 #include "base/digest.h"
 #include "base/file.h"
-#include "base/xml.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "guest/image.h"
 #include "guest/vm_definition.h"
 #include "libvirt/virt_xml.h"

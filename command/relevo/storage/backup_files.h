@@ -6,9 +6,7 @@
 #ifndef RELEVO_BACKUP_FILES_H
 #define RELEVO_BACKUP_FILES_H
 
-#include <stdbool.h>
-
-#include "cli/words.h"
+#include "cli/common.h"
 
 /* The cloud-init seed that relevo add has made for the VM. */
 #define BACKUP_SEED     "seed.iso"

@@ -2,16 +2,11 @@
 /* backup_manifest: version 1 has the same other files as a backup without a version. */
 #include "storage/backup_manifest.h"
 
-#include <errno.h>
 #include <jansson.h>
-#include <stdlib.h>
-#include <string.h>
 
-#include "base/cleanup.h"
 #include "base/file.h"
 #include "base/json.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "net/prefix.h"
 
 #define MANIFEST_MAX 65536

@@ -3,9 +3,7 @@
 #ifndef RELEVO_BACKUP_MANIFEST_H
 #define RELEVO_BACKUP_MANIFEST_H
 
-#include <stdbool.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 
 #define BACKUP_MANIFEST "backup.json"
 

@@ -5,17 +5,12 @@
  */
 #include "storage/backup_stream.h"
 
-#include <errno.h>
 #include <glob.h>
 #include <jansson.h>
-#include <limits.h>
-#include <stdio.h>
-#include <string.h>
 
-#include "base/cleanup.h"
 #include "base/file.h"
 #include "base/json.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "storage/disk_copy.h"
 
 #define INDEX_NAME "stream.json"

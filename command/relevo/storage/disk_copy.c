@@ -2,18 +2,13 @@
 /* disk_copy: flushes as it goes, because a backlog of dirty pages would delay DRBD and the VMs. */
 #include "storage/disk_copy.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
-#include <unistd.h>
 
-#include "base/deadline.h"
 #include "base/file.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/progress.h"
 
 #define PIECE       ((size_t)1 << 20)

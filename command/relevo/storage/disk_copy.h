@@ -3,8 +3,7 @@
 #ifndef RELEVO_DISK_COPY_H
 #define RELEVO_DISK_COPY_H
 
-#include <stdbool.h>
-#include <stddef.h>
+#include "cli/common.h"
 
 struct disk_copy {
 	const char *label; /* of the progress messages */

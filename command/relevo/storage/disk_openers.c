@@ -6,14 +6,10 @@
 #include "storage/disk_openers.h"
 
 #include <glob.h>
-#include <stdlib.h>
-#include <string.h>
 
-#include "base/cleanup.h"
-#include "base/deadline.h"
 #include "base/file.h"
 #include "base/process.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "guest/storage_users.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"

@@ -7,21 +7,9 @@
  */
 #include "storage/drbd_disks.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/host_name.h"
-#include "base/log.h"
 #include "base/value.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/format.h"
-#include "cli/message.h"
-#include "cli/words.h"
 #include "cluster/constraints.h"
 #include "guest/cib_entries.h"
 #include "guest/drbd/drbd_create.h"

@@ -3,9 +3,7 @@
 #ifndef RELEVO_DRBD_DISKS_H
 #define RELEVO_DRBD_DISKS_H
 
-#include <stdbool.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "guest/guest.h"
 #include "storage/storage_kind.h"
 

@@ -3,13 +3,8 @@
  * told. */
 #include "storage/drbd_grow.h"
 
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
-
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/format.h"
-#include "cli/message.h"
 #include "guest/drbd/drbd_config.h"
 #include "guest/guest.h"
 #include "guest/guest_groups.h"

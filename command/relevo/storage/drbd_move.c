@@ -6,13 +6,7 @@
  */
 #include "storage/drbd_move.h"
 
-#include <stdbool.h>
-#include <string.h>
-
-#include "base/host_name.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "drbd/drbd.h"
 #include "guest/drbd/drbd_config.h"
 #include "guest/drbd/drbd_create.h"

@@ -2,12 +2,7 @@
 /* drbd_new: only volumes with the tag of this run are zeroed, get metadata, or are removed. */
 #include "storage/drbd_new.h"
 
-#include <stdbool.h>
-#include <stdlib.h>
-
-#include "base/deadline.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/drbd/drbd_config.h"
 #include "guest/drbd/drbd_create.h"
 #include "guest/drbd/drbd_template.h"

@@ -2,13 +2,7 @@
 /* drbd_removal: removes the DRBD resources of a VM. storage_lvm.c then removes their volumes. */
 #include "storage/drbd_removal.h"
 
-#include <limits.h>
-#include <stdbool.h>
-#include <string.h>
-
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/drbd/drbd_config.h"
 #include "guest/drbd/drbd_edit.h"
 #include "guest/guest.h"

@@ -2,13 +2,8 @@
 /* guest_reload: reads the operation history, as Pacemaker's scheduler does. */
 #include "storage/guest_reload.h"
 
-#include <stdbool.h>
-#include <stdlib.h>
-#include <string.h>
-
 #include "base/value.h"
-#include "base/xml.h"
-#include "cli/message.h"
+#include "cli/common.h"
 
 /* The operation history of how the VM arrived on its present node. */
 struct start_record {

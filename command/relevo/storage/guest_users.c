@@ -2,15 +2,8 @@
 /* guest_users: tells the uses of a VM's disks that are its own from those of others. */
 #include "storage/guest_users.h"
 
-#include <libxml/tree.h>
-#include <string.h>
-#include <strings.h>
-
-#include "cib/cib.h"
 #include "cib/node_verdict.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/guest.h"
 #include "guest/guest_identity.h"
 #include "guest/guest_kept.h"

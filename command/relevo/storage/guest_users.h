@@ -3,9 +3,7 @@
 #ifndef RELEVO_GUEST_USERS_H
 #define RELEVO_GUEST_USERS_H
 
-#include <stdbool.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "guest/guest.h"
 
 /* What will happen to the disks of a VM. */

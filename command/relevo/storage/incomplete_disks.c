@@ -2,17 +2,9 @@
 /* incomplete_disks: the id of the constraint's rule ends with the version of this format. */
 #include "storage/incomplete_disks.h"
 
-#include <errno.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
-#include <time.h>
-
-#include "base/cleanup.h"
-#include "base/deadline.h"
 #include "base/file.h"
 #include "cib/constraint_lookup.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cluster/activity.h"
 #include "cluster/cib_draft.h"
 #include "cluster/cluster_tools.h"

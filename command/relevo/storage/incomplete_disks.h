@@ -7,10 +7,7 @@
 #ifndef RELEVO_INCOMPLETE_DISKS_H
 #define RELEVO_INCOMPLETE_DISKS_H
 
-#include <libxml/tree.h>
-
-#include "base/log.h"
-#include "cli/words.h"
+#include "cli/common.h"
 
 /* The incomplete disks of a resource, in the arena. */
 struct words incomplete_disks_list(const xmlNode *cib, const char *resource);

@@ -6,15 +6,7 @@
  */
 #include "storage/lvm_grow.h"
 
-#include <stdbool.h>
-#include <stdlib.h>
-#include <string.h>
-#include <strings.h>
-
-#include "base/xml.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/guest.h"
 #include "guest/guest_parts.h"
 #include "guest/hypervisor.h"

@@ -3,16 +3,9 @@
 #include "storage/overwrite_proof.h"
 
 #include <fcntl.h>
-#include <stdbool.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
-#include "base/cleanup.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/allow_list.h"
 #include "guest/storage_users.h"
 #include "storage/backup_files.h"

@@ -3,9 +3,7 @@
  */
 #include "storage/replica_hosts.h"
 
-#include "base/host_name.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 
 const struct host_facts *replica_hosts_query(const char *self, const struct words *hosts)
 {

@@ -3,14 +3,8 @@
  */
 #include "storage/replica_proof.h"
 
-#include <stdbool.h>
-#include <string.h>
-
-#include "base/host_name.h"
 #include "base/value.h"
-#include "base/xml.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/data_records.h"
 #include "cluster/replica_state.h"

@@ -12,10 +12,7 @@
 #ifndef RELEVO_REPLICA_PROOF_H
 #define RELEVO_REPLICA_PROOF_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/guest.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"

@@ -2,22 +2,14 @@
 /* restic: only the reading of a whole backup takes a lock, which keeps a prune out. */
 #include "storage/restic.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <jansson.h>
-#include <limits.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
-#include <time.h>
-#include <unistd.h>
 
 #include "base/child.h"
-#include "base/cleanup.h"
 #include "base/json.h"
 #include "base/state.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cluster/data_records.h"
 
 #define TAG      "relevo"

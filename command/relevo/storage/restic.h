@@ -7,8 +7,7 @@
 #ifndef RELEVO_RESTIC_H
 #define RELEVO_RESTIC_H
 
-#include "base/log.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "remote/stream_child.h"
 
 struct restic_options {

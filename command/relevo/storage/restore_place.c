@@ -6,24 +6,15 @@
  */
 #include "storage/restore_place.h"
 
-#include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
 #include <signal.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/xattr.h>
-#include <unistd.h>
 
 #include "base/child.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
 #include "base/file.h"
-#include "base/log.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "guest/guest_xml.h"
 #include "guest/image.h"
 #include "storage/disk_copy.h"

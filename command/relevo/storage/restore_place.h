@@ -6,9 +6,7 @@
 #ifndef RELEVO_RESTORE_PLACE_H
 #define RELEVO_RESTORE_PLACE_H
 
-#include <stdbool.h>
-
-#include "base/log.h"
+#include "cli/common.h"
 #include "guest/guest_xml.h"
 #include "storage/overwrite_proof.h"
 

@@ -5,17 +5,9 @@
  */
 #include "storage/saved_memory.h"
 
-#include <errno.h>
-#include <libxml/tree.h>
-#include <stdio.h>
-#include <string.h>
-
-#include "base/deadline.h"
 #include "base/file.h"
 #include "base/helper.h"
-#include "base/log.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cluster/cluster_tools.h"
 
 static enum exit_code set_managed_save_aside(

@@ -6,14 +6,7 @@
  */
 #include "storage/shared_group.h"
 
-#include <string.h>
-
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/guest_groups.h"
 #include "guest/guest_read.h"
 #include "remote/host_facts.h"

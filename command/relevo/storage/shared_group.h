@@ -6,9 +6,7 @@
 #ifndef RELEVO_SHARED_GROUP_H
 #define RELEVO_SHARED_GROUP_H
 
-#include <stdbool.h>
-
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/guest.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"

@@ -3,10 +3,7 @@
 #ifndef RELEVO_STORAGE_H
 #define RELEVO_STORAGE_H
 
-#include <stdbool.h>
-
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/guest.h"
 #include "storage/storage_kind.h"
 

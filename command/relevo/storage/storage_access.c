@@ -5,14 +5,7 @@
  */
 #include "storage/storage_access.h"
 
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/allow_list.h"
 #include "guest/definition_path.h"
 #include "guest/host_list.h"

@@ -7,11 +7,7 @@
 #ifndef RELEVO_STORAGE_ACCESS_H
 #define RELEVO_STORAGE_ACCESS_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "base/deadline.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/vm_definition.h"
 #include "remote/plan.h"
 

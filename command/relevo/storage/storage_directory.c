@@ -3,16 +3,8 @@
  * out. */
 #include "storage/storage_directory.h"
 
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/xml.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/format.h"
-#include "cli/message.h"
-#include "cli/words.h"
 #include "guest/guest.h"
 #include "guest/guest_firmware.h"
 #include "guest/guest_identity.h"

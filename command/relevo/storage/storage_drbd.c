@@ -2,16 +2,8 @@
 /* storage_drbd: the disks of a new VM. The files drbd_* have what concerns an existing one. */
 #include "storage/storage_drbd.h"
 
-#include <stdio.h>
-#include <string.h>
-#include <strings.h>
-
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/format.h"
-#include "cli/message.h"
-#include "cli/words.h"
 #include "cli/xml_edit.h"
 #include "guest/cib_entries.h"
 #include "guest/drbd/drbd_config.h"

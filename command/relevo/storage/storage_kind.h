@@ -8,11 +8,7 @@
 #ifndef RELEVO_STORAGE_KIND_H
 #define RELEVO_STORAGE_KIND_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/cib_entries.h"
 #include "guest/drbd/new_drbd.h"
 #include "guest/guest.h"

@@ -6,17 +6,9 @@
  */
 #include "storage/storage_lvm.h"
 
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
-#include <strings.h>
-
 #include "base/value.h"
-#include "base/xml.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/format.h"
-#include "cli/message.h"
-#include "cli/words.h"
 #include "guest/cib_entries.h"
 #include "guest/guest.h"
 #include "guest/guest_firmware.h"

@@ -6,14 +6,7 @@
  */
 #include "storage/storage_proof.h"
 
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/deadline.h"
-#include "base/host_name.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/data_records.h"
 #include "guest/guest.h"
 #include "guest/guest_parts.h"

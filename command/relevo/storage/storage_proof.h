@@ -6,8 +6,7 @@
 #ifndef RELEVO_STORAGE_PROOF_H
 #define RELEVO_STORAGE_PROOF_H
 
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/guest.h"
 #include "guest/guest_steps.h"
 #include "remote/host_facts.h"

@@ -5,19 +5,10 @@
  */
 #include "storage/vm_snapshot.h"
 
-#include <errno.h>
 #include <fcntl.h>
-#include <stdlib.h>
-#include <string.h>
-#include <strings.h>
-#include <unistd.h>
 
-#include "base/cleanup.h"
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/constraint_lookup.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "drbd/device_writer.h"
 #include "guest/drbd/drbd_config.h"
 #include "guest/guest.h"

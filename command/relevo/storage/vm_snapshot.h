@@ -7,9 +7,7 @@
 #ifndef RELEVO_VM_SNAPSHOT_H
 #define RELEVO_VM_SNAPSHOT_H
 
-#include <stdbool.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/data_records.h"
 #include "guest/guest.h"
 #include "remote/host_facts.h"

@@ -3,23 +3,13 @@
  * relevo metrics: prints the cluster's state for Prometheus, to standard output, a file or an HTTP
  * client. Over HTTP it also serves the dashboard.
  */
-#include <errno.h>
 #include <jansson.h>
 #include <signal.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/stat.h>
-#include <time.h>
-#include <unistd.h>
 
-#include "base/cleanup.h"
-#include "base/deadline.h"
 #include "base/file.h"
-#include "base/log.h"
 #include "base/state.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/output_file.h"
 #include "cli/subcommand.h"
 #include "cluster/cluster_query.h"

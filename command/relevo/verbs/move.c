@@ -4,21 +4,10 @@
  * timed constraints, so no constraint stays behind that would move the service again after a
  * failure.
  */
-#include <libxml/tree.h>
 #include <poll.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
 #include "balancing/served.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/log.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/prompt.h"
 #include "cli/subcommand.h"
 #include "cluster/cluster_query.h"

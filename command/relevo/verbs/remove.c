@@ -6,23 +6,11 @@
  */
 #include "verbs/remove.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
-
 #include "balancing/service_command.h"
 #include "balancing/service_follow.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/log.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/format.h"
-#include "cli/message.h"
 #include "cli/subcommand.h"
-#include "cli/words.h"
 #include "guest/drbd/drbd_edit.h"
 #include "guest/guest.h"
 #include "guest/guest_firmware.h"

@@ -5,25 +5,11 @@
  * loses quorum while its Pacemaker runs, which would make its watchdog reset it.
  */
 #include <ctype.h>
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <time.h>
 
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/host_name.h"
-#include "base/log.h"
 #include "base/state.h"
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/corosync_conf.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/subcommand.h"
-#include "cli/words.h"
 #include "cli/xml_edit.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"

@@ -3,22 +3,10 @@
  * relevo status: shows the sites, the services, and what would happen if a site failed now, as a
  * table, as JSON or as the dashboard.
  */
-#include <errno.h>
 #include <jansson.h>
-#include <limits.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <time.h>
-#include <unistd.h>
 
-#include "base/cleanup.h"
-#include "base/deadline.h"
 #include "base/file.h"
-#include "base/log.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/output_file.h"
 #include "cli/plain.h"
 #include "cli/subcommand.h"

@@ -2,16 +2,8 @@
 /* drbd_config: finds resources, hosts and volumes in DRBD's configuration. */
 #include "guest/drbd/drbd_config.h"
 
-#include <libxml/tree.h>
-#include <limits.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/host_name.h"
-#include "base/xml.h"
 #include "base/xml_index.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "drbd/drbd.h"
 #include "remote/host_facts.h"

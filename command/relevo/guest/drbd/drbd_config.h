@@ -3,10 +3,7 @@
 #ifndef RELEVO_DRBD_CONFIG_H
 #define RELEVO_DRBD_CONFIG_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stddef.h>
-
+#include "cli/common.h"
 #include "drbd/drbd.h"
 #include "remote/host_facts.h"
 

@@ -5,15 +5,7 @@
  */
 #include "guest/drbd/drbd_create.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/xml.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/drbd/drbd_config.h"
 #include "guest/drbd/drbd_model.h"

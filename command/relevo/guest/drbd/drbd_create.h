@@ -4,9 +4,7 @@
 #ifndef RELEVO_DRBD_CREATE_H
 #define RELEVO_DRBD_CREATE_H
 
-#include <stdbool.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "guest/drbd/new_drbd.h"
 #include "guest/guest.h"
 #include "remote/host_facts.h"

@@ -2,17 +2,7 @@
 /* drbd_edit: commands that change or remove a resource in the administrator's DRBD files. */
 #include "guest/drbd/drbd_edit.h"
 
-#include <errno.h>
-#include <libxml/tree.h>
-#include <stdio.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/drbd/drbd_config.h"
 #include "guest/guest.h"

@@ -3,10 +3,7 @@
 #ifndef RELEVO_DRBD_EDIT_H
 #define RELEVO_DRBD_EDIT_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "guest/guest.h"
 #include "remote/plan.h"
 #include "remote/shell.h"

@@ -3,8 +3,7 @@
 #ifndef RELEVO_DRBD_MODEL_H
 #define RELEVO_DRBD_MODEL_H
 
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/drbd/new_drbd.h"
 #include "guest/guest.h"
 

@@ -5,16 +5,7 @@
  */
 #include "guest/drbd/drbd_template.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/xml.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/drbd/drbd_config.h"
 #include "guest/drbd/new_drbd.h"
 #include "guest/guest.h"

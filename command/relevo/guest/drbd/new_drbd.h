@@ -3,9 +3,7 @@
 #ifndef RELEVO_NEW_DRBD_H
 #define RELEVO_NEW_DRBD_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
+#include "cli/common.h"
 #include "remote/host_facts.h"
 
 /* A DRBD resource to create on two of a VM's hosts. */

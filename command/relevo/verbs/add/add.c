@@ -4,26 +4,13 @@
  * An LVM tag marks the volumes as unfinished until the last step, so a repeated command removes the
  * leftovers and starts again.
  */
-#include <errno.h>
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
-#include <unistd.h>
 
 #include "balancing/served.h"
 #include "balancing/service_follow.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/format.h"
-#include "cli/message.h"
 #include "cli/size_option.h"
 #include "cli/subcommand.h"
-#include "cli/words.h"
 #include "cluster/cluster_tools.h"
 #include "drbd/drbd.h"
 #include "guest/drbd/new_drbd.h"

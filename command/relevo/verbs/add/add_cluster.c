@@ -5,18 +5,10 @@
  */
 #include "verbs/add/add_cluster.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <string.h>
-
 #include "balancing/served.h"
 #include "balancing/service_follow.h"
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/node_rules.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/constraints.h"
 #include "guest/cib_entries.h"

@@ -2,13 +2,7 @@
 /* add_context: the options of `relevo add`. */
 #include "verbs/add/add_context.h"
 
-#include <stdarg.h>
-#include <string.h>
-
-#include "base/xml.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/guest.h"
 #include "guest/guest_identity.h"

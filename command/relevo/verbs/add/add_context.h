@@ -3,12 +3,7 @@
 #ifndef RELEVO_ADD_CONTEXT_H
 #define RELEVO_ADD_CONTEXT_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/firmware_store.h"
 #include "guest/guest.h"
 #include "net/prefix.h"

@@ -2,12 +2,7 @@
 /* add_devices: what --adopt, --from and --import have in common. */
 #include "verbs/add/add_devices.h"
 
-#include <libxml/tree.h>
-#include <limits.h>
-
-#include "base/xml.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/firmware_store.h"
 #include "guest/guest_firmware.h"

@@ -3,10 +3,7 @@
 #ifndef RELEVO_ADD_DEVICES_H
 #define RELEVO_ADD_DEVICES_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "guest/firmware_store.h"
 #include "verbs/add/add_context.h"
 

@@ -2,15 +2,7 @@
 /* add_disk: decides what goes onto each disk of a new VM. The kind of storage does the rest. */
 #include "verbs/add/add_disk.h"
 
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/host_name.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/firmware_store.h"
 #include "guest/guest.h"
 #include "guest/guest_firmware.h"

@@ -2,11 +2,7 @@
 /* add_drives: each drive is on a bus for which the operating system has a driver. */
 #include "verbs/add/add_drives.h"
 
-#include <stdbool.h>
-#include <string.h>
-
-#include "base/xml.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "storage/storage.h"
 #include "verbs/add/add_seed.h"

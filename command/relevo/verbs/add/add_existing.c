@@ -5,17 +5,7 @@
  */
 #include "verbs/add/add_existing.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/guest_cpu.h"
 #include "guest/guest_xml.h"

@@ -2,12 +2,7 @@
 /* add_host_settings: guest/vm_needs.h lists what the adapted settings need of each host. */
 #include "verbs/add/add_host_settings.h"
 
-#include <stdbool.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/xml.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/guest_check.h"
 #include "guest/guest_identity.h"

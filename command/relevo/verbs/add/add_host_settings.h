@@ -6,9 +6,7 @@
 #ifndef RELEVO_ADD_HOST_SETTINGS_H
 #define RELEVO_ADD_HOST_SETTINGS_H
 
-#include <libxml/tree.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "verbs/add/add_context.h"
 
 /*

@@ -3,19 +3,7 @@
  */
 #include "verbs/add/add_hosts.h"
 
-#include <limits.h>
-#include <stdbool.h>
-#include <string.h>
-#include <strings.h>
-
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/allow_list.h"
 #include "cluster/constraints.h"
 #include "cluster/host_lookup.h"

@@ -3,8 +3,7 @@
 #ifndef RELEVO_ADD_HOSTS_H
 #define RELEVO_ADD_HOSTS_H
 
-#include "base/deadline.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "verbs/add/add_context.h"
 
 /* Reads `add->guest` with the chosen hosts. */

@@ -5,23 +5,14 @@
  */
 #include "verbs/add/add_image.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <jansson.h>
-#include <stdbool.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "base/child.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
 #include "base/file.h"
 #include "base/json.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/image.h"
 #include "guest/image_source.h"
 #include "verbs/add/add_context.h"

@@ -3,9 +3,7 @@
 #ifndef RELEVO_ADD_IMAGE_H
 #define RELEVO_ADD_IMAGE_H
 
-#include <stdbool.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "verbs/add/add_context.h"
 
 /* The last byte of the disk type in the header of a VHD that has only the changes to another. */

@@ -2,20 +2,13 @@
 /* add_keys: a key that sshd cannot read would leave a new VM without a login. */
 #include "verbs/add/add_keys.h"
 
-#include <errno.h>
 #include <nettle/base64.h>
-#include <stdbool.h>
 #include <stdint.h>
-#include <string.h>
 
 #include "base/child.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
 #include "base/file.h"
 #include "base/value.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "verbs/add/add_context.h"
 
 #define KEYS_MAX  65536

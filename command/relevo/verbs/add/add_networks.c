@@ -2,14 +2,7 @@
 /* add_networks: the inside and the outside of a firewall must not meet on a bridge unnoticed. */
 #include "verbs/add/add_networks.h"
 
-#include <stdio.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/guest_parts.h"
 #include "guest/hypervisor.h"

@@ -7,9 +7,7 @@
 #ifndef RELEVO_ADD_NETWORKS_H
 #define RELEVO_ADD_NETWORKS_H
 
-#include <libxml/tree.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "verbs/add/add_context.h"
 
 /*

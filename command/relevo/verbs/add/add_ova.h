@@ -3,10 +3,7 @@
 #ifndef RELEVO_ADD_OVA_H
 #define RELEVO_ADD_OVA_H
 
-#include <stdbool.h>
-#include <stddef.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "verbs/add/add_context.h"
 
 #define TAR_BLOCK 512

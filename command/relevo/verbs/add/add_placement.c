@@ -7,18 +7,9 @@
  */
 #include "verbs/add/add_placement.h"
 
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
-
-#include "base/cleanup.h"
 #include "base/value.h"
-#include "base/xml.h"
 #include "base/xml_index.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/cib_entries.h"
 #include "guest/guest_cpu.h"

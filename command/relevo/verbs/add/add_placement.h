@@ -3,11 +3,7 @@
 #ifndef RELEVO_ADD_PLACEMENT_H
 #define RELEVO_ADD_PLACEMENT_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/cib_entries.h"
 #include "verbs/add/add_context.h"
 

@@ -7,21 +7,12 @@
 #include "verbs/add/add_seed.h"
 
 #include <arpa/inet.h>
-#include <errno.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <strings.h>
 #include <sys/socket.h>
 
-#include "base/cleanup.h"
 #include "base/file.h"
-#include "base/host_name.h"
 #include "base/state.h"
 #include "base/value.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
 #include "net/prefix.h"

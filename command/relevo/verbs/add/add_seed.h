@@ -3,10 +3,7 @@
 #ifndef RELEVO_ADD_SEED_H
 #define RELEVO_ADD_SEED_H
 
-#include <stdbool.h>
-
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "verbs/add/add_context.h"
 
 /* Checks --key, --user-data, --address and --gateway. */

@@ -7,19 +7,9 @@
 #include "verbs/add/add_source.h"
 
 #include <jansson.h>
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
 
-#include "base/cleanup.h"
-#include "base/deadline.h"
 #include "base/json.h"
-#include "base/log.h"
-#include "base/xml.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/firmware_store.h"
 #include "guest/guest_identity.h"
 #include "guest/guest_parts.h"

@@ -3,8 +3,7 @@
 #ifndef RELEVO_ADD_SOURCE_H
 #define RELEVO_ADD_SOURCE_H
 
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "remote/shell.h"
 #include "verbs/add/add_context.h"
 

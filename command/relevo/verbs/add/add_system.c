@@ -8,19 +8,9 @@
 #include "verbs/add/add_system.h"
 
 #include <ctype.h>
-#include <libxml/tree.h>
-#include <limits.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
 #include "base/child.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/xml.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/firmware_store.h"
 #include "guest/guest.h"

@@ -6,15 +6,7 @@
  */
 #include "verbs/add/add_xen.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/xml.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/guest_check.h"
 #include "guest/guest_firmware.h"

@@ -3,10 +3,7 @@
 #ifndef RELEVO_ADD_XEN_H
 #define RELEVO_ADD_XEN_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "verbs/add/add_context.h"
 
 /* Checks the value of --xen, before any host is asked. */

@@ -2,19 +2,8 @@
 /* add_xl: the xl file is only read. It stays, so that a rollback can start the VM from it. */
 #include "verbs/add/add_xl.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/cleanup.h"
 #include "base/file.h"
-#include "base/log.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/guest_parts.h"
 #include "guest/hypervisor.h"

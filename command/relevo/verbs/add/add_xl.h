@@ -3,10 +3,7 @@
 #ifndef RELEVO_ADD_XL_H
 #define RELEVO_ADD_XL_H
 
-#include <libxml/tree.h>
-#include <stddef.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "verbs/add/add_context.h"
 
 /* For --adopt on a Xen host: if only xl has the VM, makes its file that of --import. */

@@ -6,15 +6,9 @@
 #include "verbs/add/ovf.h"
 
 #include <ctype.h>
-#include <libxml/tree.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <strings.h>
 
-#include "base/cleanup.h"
 #include "base/value.h"
-#include "base/xml.h"
+#include "cli/common.h"
 #include "verbs/add/ovf_order.h"
 
 /* Values of ResourceType in CIM_ResourceAllocationSettingData. */

@@ -2,13 +2,7 @@
 /* ovf_order: a descriptor may list its items in any order, and Cloud Director's does. */
 #include "verbs/add/ovf_order.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <strings.h>
-
-#include "base/cleanup.h"
-#include "base/xml.h"
+#include "cli/common.h"
 
 /* The position of the first drive with this kind of controller. */
 static int find_bus_type(const struct ovf_disk drives[], long long type)

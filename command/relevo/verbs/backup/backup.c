@@ -3,29 +3,16 @@
  * relevo backup: makes a point-in-time copy of a VM's disks. The helper `backup` has libvirt export
  * the disks from qemu, or backup_xen.h provides them, and qemu-img copies them or restic gets them.
  */
-#include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
 #include <poll.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
-#include <time.h>
-#include <unistd.h>
 
-#include "base/cleanup.h"
-#include "base/deadline.h"
 #include "base/file.h"
 #include "base/helper.h"
-#include "base/log.h"
 #include "base/state.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/subcommand.h"
-#include "cli/words.h"
 #include "guest/guest_xml.h"
 #include "guest/hypervisor.h"
 #include "guest/image.h"

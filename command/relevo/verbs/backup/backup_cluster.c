@@ -3,22 +3,11 @@
 #include "verbs/backup/backup_cluster.h"
 
 #include <ctype.h>
-#include <libxml/tree.h>
 #include <malloc.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
 
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/log.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/prompt.h"
 #include "cli/subcommand.h"
-#include "cli/words.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/cluster_tools.h"

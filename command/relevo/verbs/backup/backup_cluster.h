@@ -3,9 +3,7 @@
 #ifndef RELEVO_BACKUP_CLUSTER_H
 #define RELEVO_BACKUP_CLUSTER_H
 
-#include "base/deadline.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 
 /* Runs `relevo backup` with these options for each VM, on the host that runs it. `directory` is
  * NULL if the options name a repository. */

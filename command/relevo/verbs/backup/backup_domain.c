@@ -2,12 +2,9 @@
 /* backup_domain: the answers are described in helper_backup.c. */
 #include "verbs/backup/backup_domain.h"
 
-#include <string.h>
-
-#include "base/cleanup.h"
 #include "base/file.h"
 #include "base/helper.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "guest/guest_identity.h"
 #include "storage/backup_files.h"
 

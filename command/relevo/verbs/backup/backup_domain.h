@@ -3,10 +3,7 @@
 #ifndef RELEVO_BACKUP_DOMAIN_H
 #define RELEVO_BACKUP_DOMAIN_H
 
-#include <stdbool.h>
-
-#include "base/deadline.h"
-#include "cli/message.h"
+#include "cli/common.h"
 
 /* Finds a domain on this host. Its UUID is "" if libvirt does not know it. */
 enum exit_code backup_identify_domain(const char *uri, const char *guest,

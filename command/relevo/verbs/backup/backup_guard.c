@@ -4,21 +4,16 @@
  */
 #include "verbs/backup/backup_guard.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
-#include "base/cleanup.h"
-#include "base/deadline.h"
+#include "cli/common.h"
 #include "guest/hypervisor.h"
 #include "guest/image.h"
 #include "verbs/backup/backup_retention.h"

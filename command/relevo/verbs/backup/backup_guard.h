@@ -8,11 +8,10 @@
 #ifndef RELEVO_BACKUP_GUARD_H
 #define RELEVO_BACKUP_GUARD_H
 
-#include <limits.h>
-#include <stdbool.h>
 #include <sys/types.h>
 
 #include "base/helper.h"
+#include "cli/common.h"
 
 /* The phase of the backup determines what has to be cleaned up. */
 enum backup_phase {

@@ -2,21 +2,11 @@
 /* backup_identity: only the resource's definition file shows that a UUID was invented. */
 #include "verbs/backup/backup_identity.h"
 
-#include <libxml/tree.h>
 #include <stdint.h>
-#include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
 
-#include "base/cleanup.h"
-#include "base/deadline.h"
 #include "base/digest.h"
 #include "base/file.h"
-#include "base/log.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/hypervisor.h"
 #include "guest/storage_users.h"
 #include "guest/xl_config.h"

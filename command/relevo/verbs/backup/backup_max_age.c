@@ -6,17 +6,9 @@
 #include "verbs/backup/backup_max_age.h"
 
 #include <ctype.h>
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <strings.h>
 
-#include "base/deadline.h"
-#include "cib/cib.h"
+#include "cli/common.h"
 #include "cli/format.h"
-#include "cli/message.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/data_records.h"

@@ -3,10 +3,7 @@
 #ifndef RELEVO_BACKUP_MAX_AGE_H
 #define RELEVO_BACKUP_MAX_AGE_H
 
-#include <stdbool.h>
-
-#include "base/deadline.h"
-#include "cli/message.h"
+#include "cli/common.h"
 
 /* The range of a limit, in seconds. */
 #define MAX_AGE_LEAST 3600L

@@ -2,21 +2,9 @@
 /* backup_resource: --all runs this for each VM, so the whole CIB is read only as a last resort. */
 #include "verbs/backup/backup_resource.h"
 
-#include <errno.h>
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdlib.h>
-#include <string.h>
-
 #include "balancing/served.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
 #include "base/file.h"
-#include "base/log.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/subcommand.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/data_records.h"

@@ -3,10 +3,7 @@
 #ifndef RELEVO_BACKUP_RESOURCE_H
 #define RELEVO_BACKUP_RESOURCE_H
 
-#include <libxml/tree.h>
-
-#include "base/deadline.h"
-#include "base/log.h"
+#include "cli/common.h"
 #include "storage/backup_manifest.h"
 
 /* --all names the resource in this variable, because an older release would refuse an option. */

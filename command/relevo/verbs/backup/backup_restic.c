@@ -2,9 +2,7 @@
 /* backup_restic: qemu-img cannot write to a pipe, so nbdcopy reads each disk from qemu-nbd. */
 #include "verbs/backup/backup_restic.h"
 
-#include <stdio.h>
-
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "guest/image.h"
 #include "storage/disk_copy.h"
 #include "storage/restic.h"

@@ -3,8 +3,7 @@
 #ifndef RELEVO_BACKUP_RESTIC_H
 #define RELEVO_BACKUP_RESTIC_H
 
-#include "base/log.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "remote/stream_child.h"
 #include "storage/backup_stream.h"
 

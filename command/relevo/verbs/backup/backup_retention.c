@@ -3,22 +3,12 @@
 #include "verbs/backup/backup_retention.h"
 
 #include <dirent.h>
-#include <errno.h>
 #include <fnmatch.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
-#include <time.h>
-#include <unistd.h>
 
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/subcommand.h"
-#include "cli/words.h"
 #include "guest/firmware_file.h"
 #include "guest/image.h"
 #include "guest/storage_users.h"

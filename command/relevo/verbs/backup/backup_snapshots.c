@@ -2,18 +2,12 @@
 /* backup_snapshots: the work is done by remote/scripts/snapshots.sh. */
 #include "verbs/backup/backup_snapshots.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
-#include "base/cleanup.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "remote/script_library.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"

@@ -6,12 +6,9 @@
 #ifndef RELEVO_BACKUP_SNAPSHOTS_H
 #define RELEVO_BACKUP_SNAPSHOTS_H
 
-#include <stdbool.h>
-#include <stdio.h>
 #include <sys/types.h>
 
-#include "base/log.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/guest_xml.h"
 
 struct backup_snapshot {

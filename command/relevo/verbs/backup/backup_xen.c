@@ -6,23 +6,13 @@
 #include "verbs/backup/backup_xen.h"
 
 #include <ctype.h>
-#include <errno.h>
 #include <fcntl.h>
-#include <libxml/tree.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/sysmacros.h>
 #include <sys/utsname.h>
-#include <unistd.h>
 
-#include "base/cleanup.h"
 #include "base/file.h"
 #include "base/helper.h"
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/subcommand.h"
 #include "cluster/allow_list.h"
 #include "cluster/cluster_tools.h"

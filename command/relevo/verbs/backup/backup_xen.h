@@ -6,13 +6,9 @@
 #ifndef RELEVO_BACKUP_XEN_H
 #define RELEVO_BACKUP_XEN_H
 
-#include <stdbool.h>
 #include <sys/stat.h>
 
-#include "base/deadline.h"
-#include "base/log.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/guest_xml.h"
 #include "verbs/backup/backup_snapshots.h"
 

@@ -6,24 +6,14 @@
 #include "verbs/change/change.h"
 
 #include <ctype.h>
-#include <libxml/tree.h>
-#include <stdbool.h>
 #include <stdint.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <strings.h>
 
 #include "balancing/service_command.h"
 #include "balancing/service_follow.h"
-#include "base/deadline.h"
 #include "base/value.h"
-#include "base/xml.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/size_option.h"
 #include "cli/subcommand.h"
-#include "cli/words.h"
 #include "cli/xml_edit.h"
 #include "guest/drbd/drbd_config.h"
 #include "guest/drbd/drbd_edit.h"

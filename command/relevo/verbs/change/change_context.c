@@ -2,12 +2,7 @@
 /* change_context: helpers for all parts of `relevo change`. */
 #include "verbs/change/change_context.h"
 
-#include <stdarg.h>
-#include <stdio.h>
-#include <string.h>
-
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/plain.h"
 #include "guest/guest.h"
 

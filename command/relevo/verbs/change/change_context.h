@@ -3,11 +3,7 @@
 #ifndef RELEVO_CHANGE_CONTEXT_H
 #define RELEVO_CHANGE_CONTEXT_H
 
-#include <stdbool.h>
-#include <stdio.h>
-
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/guest.h"
 #include "remote/plan.h"
 #include "storage/guest_reload.h"

@@ -2,20 +2,10 @@
 /* change_device: adds and removes NICs and disks, in the definition and in the running VM. */
 #include "verbs/change/change_device.h"
 
-#include <errno.h>
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
-#include <strings.h>
 #include <sys/random.h>
 
-#include "base/cleanup.h"
-#include "base/xml.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/format.h"
-#include "cli/message.h"
-#include "cli/words.h"
 #include "cli/xml_edit.h"
 #include "guest/guest.h"
 #include "guest/guest_identity.h"

@@ -5,15 +5,8 @@
  */
 #include "verbs/change/change_disk.h"
 
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/xml.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/format.h"
-#include "cli/message.h"
 #include "guest/guest.h"
 #include "guest/guest_parts.h"
 #include "guest/hypervisor.h"

@@ -5,14 +5,7 @@
  */
 #include "verbs/change/change_firmware.h"
 
-#include <libxml/tree.h>
-#include <limits.h>
-#include <stdbool.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "cib/cib.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "guest/firmware_store.h"
 #include "guest/guest.h"
 #include "guest/guest_firmware.h"

@@ -5,15 +5,7 @@
  */
 #include "verbs/change/change_order.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <string.h>
-
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/cib_entries.h"
 #include "guest/guest.h"

@@ -7,16 +7,7 @@
  */
 #include "verbs/change/change_replica.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <string.h>
-#include <strings.h>
-
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/capacity.h"
 #include "guest/drbd/drbd_config.h"
 #include "guest/drbd/drbd_edit.h"

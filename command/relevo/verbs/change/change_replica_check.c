@@ -3,18 +3,9 @@
 #include "verbs/change/change_replica_check.h"
 
 #include <fnmatch.h>
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdlib.h>
-#include <string.h>
-#include <strings.h>
 
-#include "base/cleanup.h"
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/corosync_conf.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/node_status.h"
 #include "guest/drbd/drbd_config.h"

@@ -5,15 +5,7 @@
  */
 #include "verbs/change/change_replica_cib.h"
 
-#include <stdbool.h>
-#include <string.h>
-
-#include "base/deadline.h"
-#include "base/host_name.h"
-#include "base/log.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/constraints.h"
 #include "cluster/scheduler.h"

@@ -3,10 +3,7 @@
 #ifndef RELEVO_CHANGE_REPLICA_CIB_H
 #define RELEVO_CHANGE_REPLICA_CIB_H
 
-#include <libxml/tree.h>
-
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "remote/shell.h"
 #include "verbs/change/change_replica_state.h"
 

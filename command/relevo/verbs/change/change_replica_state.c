@@ -5,13 +5,7 @@
  */
 #include "verbs/change/change_replica_state.h"
 
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cluster/host_lookup.h"
 #include "cluster/node_status.h"
 #include "guest/drbd/drbd_config.h"

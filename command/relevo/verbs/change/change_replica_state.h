@@ -3,11 +3,7 @@
 #ifndef RELEVO_CHANGE_REPLICA_STATE_H
 #define RELEVO_CHANGE_REPLICA_STATE_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/guest.h"
 #include "remote/operation.h"
 #include "storage/replica_proof.h"

@@ -6,18 +6,9 @@
  */
 #include "verbs/change/change_size.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
 #include "base/value.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/format.h"
-#include "cli/message.h"
 #include "cli/xml_edit.h"
 #include "cluster/memory_use.h"
 #include "guest/guest.h"

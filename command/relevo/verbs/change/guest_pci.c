@@ -2,12 +2,7 @@
 /* guest_pci: matches the devices of a definition with those in the XML of the running VM. */
 #include "verbs/change/guest_pci.h"
 
-#include <libxml/tree.h>
-#include <stdlib.h>
-#include <strings.h>
-
-#include "base/xml.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 
 #define FIRST_FREE_SLOT 3 /* i440fx has its chipset and the video card before it */

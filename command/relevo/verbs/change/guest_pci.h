@@ -3,8 +3,7 @@
 #ifndef RELEVO_GUEST_PCI_H
 #define RELEVO_GUEST_PCI_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
+#include "cli/common.h"
 
 /*
  * Writes the addresses of the running VM's devices into its definition. Without them libvirt

@@ -5,29 +5,15 @@
  */
 #include <err.h>
 #include <jansson.h>
-#include <libxml/tree.h>
-#include <limits.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
-#include <time.h>
-#include <unistd.h>
 
-#include "base/deadline.h"
 #include "base/json.h"
 #include "base/key_table.h"
-#include "base/log.h"
-#include "base/xml.h"
 #include "base/xml_index.h"
-#include "cib/cib.h"
 #include "cib/fence_forecast.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/plain.h"
 #include "cli/subcommand.h"
-#include "cli/words.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/constraints.h"
 #include "cluster/fencing_time.h"

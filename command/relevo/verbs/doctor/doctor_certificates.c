@@ -2,17 +2,9 @@
 /* doctor_certificates: with a TLS socket, libvirtd does not start outside their validity. */
 #include "verbs/doctor/doctor_certificates.h"
 
-#include <errno.h>
-#include <stdbool.h>
-#include <string.h>
-#include <time.h>
-#include <unistd.h>
-
 #include "balancing/certificate_dates.h"
 #include "balancing/served.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
 

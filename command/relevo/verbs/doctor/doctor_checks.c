@@ -2,10 +2,7 @@
 /* doctor_checks: the table of all checks, in the order in which their findings should be fixed. */
 #include "verbs/doctor/doctor_checks.h"
 
-#include <stdbool.h>
-#include <string.h>
-
-#include "cli/words.h"
+#include "cli/common.h"
 #include "verbs/doctor/doctor_certificates.h"
 #include "verbs/doctor/doctor_drbd.h"
 #include "verbs/doctor/doctor_fencing.h"

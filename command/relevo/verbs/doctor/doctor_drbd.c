@@ -5,17 +5,8 @@
  */
 #include "verbs/doctor/doctor_drbd.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
-
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/quote.h"
-#include "cli/words.h"
 #include "cluster/constraints.h"
 #include "cluster/node_status.h"
 #include "cluster/replica_state.h"

@@ -6,14 +6,9 @@
  */
 #include "verbs/doctor/doctor_drbd_peers.h"
 
-#include <stdbool.h>
-#include <string.h>
 #include <sys/utsname.h>
 
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "drbd/cib_nodes.h"
 #include "drbd/fence_view.h"

@@ -6,13 +6,10 @@
 #ifndef RELEVO_DOCTOR_FACTS_H
 #define RELEVO_DOCTOR_FACTS_H
 
-#include <libxml/tree.h>
 #include <net/if.h>
-#include <stdbool.h>
-#include <time.h>
 
 #include "balancing/certificate_dates.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/local_firmware.h"
 #include "cluster/votes.h"
 #include "drbd/drbd.h"

@@ -2,23 +2,12 @@
 /* doctor_fencing: checks that a lost node is fenced before its services start elsewhere. */
 #include "verbs/doctor/doctor_fencing.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <strings.h>
-
-#include "base/cleanup.h"
 #include "base/value.h"
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/fence_devices.h"
 #include "cib/fence_forecast.h"
 #include "cib/fence_kinds.h"
 #include "cib/fence_levels.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/constraints.h"
 #include "cluster/fencing_time.h"
 #include "cluster/history.h"

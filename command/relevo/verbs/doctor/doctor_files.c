@@ -4,28 +4,15 @@
  */
 #include "verbs/doctor/doctor_files.h"
 
-#include <errno.h>
 #include <fnmatch.h>
-#include <libxml/tree.h>
-#include <limits.h>
 #include <mntent.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
-#include <unistd.h>
 
 #include "base/child.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
 #include "base/file.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/quote.h"
-#include "cli/words.h"
 #include "cluster/constraints.h"
 #include "drbd/drbd.h"
 #include "guest/drbd/drbd_config.h"

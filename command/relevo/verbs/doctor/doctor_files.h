@@ -3,10 +3,7 @@
 #ifndef RELEVO_DOCTOR_FILES_H
 #define RELEVO_DOCTOR_FILES_H
 
-#include <libxml/tree.h>
-#include <stddef.h>
-
-#include "base/deadline.h"
+#include "cli/common.h"
 #include "verbs/doctor/doctor_facts.h"
 
 /*

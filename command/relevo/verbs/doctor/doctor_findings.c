@@ -2,14 +2,7 @@
 /* doctor_findings: collects what the checks find, with advice and commands. */
 #include "verbs/doctor/doctor_findings.h"
 
-#include <libxml/tree.h>
-#include <stdarg.h>
-#include <stdio.h>
-#include <string.h>
-
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/quote.h"
 #include "cluster/constraints.h"
 #include "cluster/node_status.h"

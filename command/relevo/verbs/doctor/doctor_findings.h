@@ -6,10 +6,7 @@
 #ifndef RELEVO_DOCTOR_FINDINGS_H
 #define RELEVO_DOCTOR_FINDINGS_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-
+#include "cli/common.h"
 #include "verbs/doctor/doctor_facts.h"
 
 enum severity {

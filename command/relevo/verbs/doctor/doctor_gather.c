@@ -5,33 +5,18 @@
  */
 #include "verbs/doctor/doctor_gather.h"
 
-#include <errno.h>
-#include <libxml/tree.h>
 #include <poll.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/timex.h>
 #include <sys/types.h>
-#include <time.h>
-#include <unistd.h>
 
 #include "balancing/served.h"
 #include "base/child.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/host_name.h"
 #include "base/key_table.h"
-#include "base/log.h"
 #include "base/process.h"
-#include "base/xml.h"
 #include "base/xml_index.h"
-#include "cib/cib.h"
 #include "cib/corosync_conf.h"
 #include "cib/fence_devices.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/constraints.h"
 #include "cluster/local_firmware.h"
 #include "cluster/node_status.h"

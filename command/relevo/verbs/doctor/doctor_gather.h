@@ -3,9 +3,7 @@
 #ifndef RELEVO_DOCTOR_GATHER_H
 #define RELEVO_DOCTOR_GATHER_H
 
-#include <libxml/tree.h>
-
-#include "base/deadline.h"
+#include "cli/common.h"
 #include "verbs/doctor/doctor_facts.h"
 
 /*

@@ -4,20 +4,10 @@
  */
 #include "verbs/doctor/doctor_guests.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
-#include <strings.h>
-
-#include "base/cleanup.h"
 #include "base/key_table.h"
 #include "base/value.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/quote.h"
-#include "cli/words.h"
 #include "cluster/allow_list.h"
 #include "cluster/local_firmware.h"
 #include "drbd/drbd.h"

@@ -2,13 +2,7 @@
 /* doctor_hypervisor: the facts come from the scripts that relevo join uses. */
 #include "verbs/doctor/doctor_hypervisor.h"
 
-#include <string.h>
-#include <unistd.h>
-
-#include "base/cleanup.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "guest/guest_xml.h"
 #include "guest/hypervisor.h"
 #include "remote/host_facts.h"

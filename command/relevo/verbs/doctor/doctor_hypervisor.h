@@ -3,9 +3,7 @@
 #ifndef RELEVO_DOCTOR_HYPERVISOR_H
 #define RELEVO_DOCTOR_HYPERVISOR_H
 
-#include <stdbool.h>
-
-#include "base/deadline.h"
+#include "cli/common.h"
 #include "verbs/doctor/doctor_findings.h"
 
 /* Returns false if the hypervisor does not answer. Only root can ask Xen. */

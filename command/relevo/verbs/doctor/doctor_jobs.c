@@ -7,15 +7,10 @@
 
 #include <err.h>
 #include <stdatomic.h>
-#include <stdbool.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/mman.h>
 
-#include "base/deadline.h"
 #include "base/parallel.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 
 struct progress {
 	atomic_int next;

@@ -3,9 +3,7 @@
 #ifndef RELEVO_DOCTOR_JOBS_H
 #define RELEVO_DOCTOR_JOBS_H
 
-#include <stddef.h>
-
-#include "base/deadline.h"
+#include "cli/common.h"
 
 /*
  * Calls `job` for the numbers 0 to count-1. Each call fills a result of `size` bytes. Returns the

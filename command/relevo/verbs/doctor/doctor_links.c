@@ -7,19 +7,13 @@
 #include "verbs/doctor/doctor_links.h"
 
 #include <glob.h>
-#include <libxml/tree.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 
 #include "base/child.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
 #include "base/file.h"
 #include "base/value.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cluster/constraints.h"
 #include "net/address.h"
 #include "net/link.h"

@@ -3,10 +3,7 @@
 #ifndef RELEVO_DOCTOR_LINKS_H
 #define RELEVO_DOCTOR_LINKS_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "base/deadline.h"
+#include "cli/common.h"
 #include "verbs/doctor/doctor_facts.h"
 
 /*

@@ -5,17 +5,10 @@
  */
 #include "verbs/doctor/doctor_mirrors.h"
 
-#include <libxml/tree.h>
-#include <stdio.h>
-#include <string.h>
-
 #include "base/key_table.h"
 #include "base/value.h"
-#include "base/xml.h"
 #include "base/xml_index.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/constraints.h"
 #include "cluster/node_status.h"
 #include "cluster/replica_state.h"

@@ -3,9 +3,7 @@
 #ifndef RELEVO_DOCTOR_MIRRORS_H
 #define RELEVO_DOCTOR_MIRRORS_H
 
-#include <stdbool.h>
-
-#include "cli/words.h"
+#include "cli/common.h"
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
 

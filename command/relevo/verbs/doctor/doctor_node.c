@@ -2,16 +2,8 @@
 /* doctor_node: checks this node's network, clock and daemons. */
 #include "verbs/doctor/doctor_node.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <time.h>
-
 #include "base/value.h"
-#include "base/xml.h"
-#include "cib/cib.h"
+#include "cli/common.h"
 #include "cli/quote.h"
 #include "cluster/constraints.h"
 #include "cluster/node_status.h"

@@ -2,13 +2,7 @@
 /* doctor_placement: checks the hosts of each VM against definitions, sites and capacities. */
 #include "verbs/doctor/doctor_placement.h"
 
-#include <stdbool.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/allow_list.h"
 #include "cluster/constraints.h"
 #include "cluster/memory_use.h"

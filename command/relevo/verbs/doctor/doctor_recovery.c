@@ -2,17 +2,9 @@
 /* doctor_recovery: checks that Pacemaker is allowed and has time to recover from failures. */
 #include "verbs/doctor/doctor_recovery.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
-
 #include "base/value.h"
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/constraint_lookup.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/drain_state.h"
 #include "remote/hold_ban.h"
 #include "verbs/doctor/doctor_findings.h"

@@ -2,13 +2,7 @@
 /* doctor_shared: a missing mount or bridge concerns many VMs, and is one finding for all. */
 #include "verbs/doctor/doctor_shared.h"
 
-#include <string.h>
-
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 
 const struct storage_access *doctor_gather_shared(
 	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)

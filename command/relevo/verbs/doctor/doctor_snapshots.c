@@ -2,8 +2,7 @@
 /* doctor_snapshots: a host loses a snapshot with its disk, or by an I/O error. */
 #include "verbs/doctor/doctor_snapshots.h"
 
-#include "base/cleanup.h"
-#include "cib/cib.h"
+#include "cli/common.h"
 #include "cli/subcommand.h"
 #include "cluster/data_records.h"
 #include "remote/ssh.h"

@@ -2,15 +2,7 @@
 /* doctor_speed: finds slow defaults. A value that an administrator has chosen is left alone. */
 #include "verbs/doctor/doctor_speed.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <string.h>
-
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/constraints.h"
 #include "cluster/tuned_properties.h"
 #include "guest/drbd/drbd_config.h"

@@ -2,21 +2,11 @@
 /* doctor_storage: a VM may put LVM or software RAID on its whole disk, where the host finds it. */
 #include "verbs/doctor/doctor_storage.h"
 
-#include <errno.h>
 #include <glob.h>
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
-#include <unistd.h>
 
-#include "base/deadline.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/drbd/drbd_config.h"
 #include "remote/shell.h"

@@ -3,9 +3,7 @@
 #ifndef RELEVO_DOCTOR_STORAGE_H
 #define RELEVO_DOCTOR_STORAGE_H
 
-#include <libxml/tree.h>
-
-#include "base/deadline.h"
+#include "cli/common.h"
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
 

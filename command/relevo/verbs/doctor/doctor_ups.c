@@ -2,10 +2,7 @@
 /* doctor_ups: finds a SHUTDOWNCMD as the manual had it before release 0.22.1. */
 #include "verbs/doctor/doctor_ups.h"
 
-#include <unistd.h>
-
-#include "base/cleanup.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
 

@@ -3,9 +3,7 @@
 #ifndef RELEVO_DOCTOR_UPS_H
 #define RELEVO_DOCTOR_UPS_H
 
-#include <stdbool.h>
-
-#include "base/deadline.h"
+#include "cli/common.h"
 #include "verbs/doctor/doctor_findings.h"
 
 /* Returns false if reading fails. A file that this user may not read counts as none. */

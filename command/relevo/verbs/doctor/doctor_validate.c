@@ -5,21 +5,8 @@
  */
 #include "verbs/doctor/doctor_validate.h"
 
-#include <errno.h>
-#include <libxml/tree.h>
-#include <limits.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <strings.h>
-
 #include "base/child.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/constraints.h"
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_files.h"

@@ -5,18 +5,11 @@
  */
 #include "verbs/doctor/doctor_watchdog.h"
 
-#include <stdbool.h>
-#include <stdio.h>
-#include <strings.h>
-
-#include "base/log.h"
 #include "base/value.h"
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/corosync_conf.h"
 #include "cib/fence_devices.h"
 #include "cib/fence_levels.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cluster/cluster_timeouts.h"
 #include "cluster/fencing_time.h"
 #include "cluster/quorum_settings.h"

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* relevo drain: moves all services off a node or site for maintenance, and back afterwards. */
-#include <stddef.h>
 
-#include "base/deadline.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/subcommand.h"
 #include "cluster/cluster_tools.h"
 #include "ocf/param.h"

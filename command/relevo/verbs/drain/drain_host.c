@@ -7,23 +7,10 @@
  */
 #include "verbs/drain/drain_host.h"
 
-#include <errno.h>
-#include <libxml/tree.h>
-#include <stdio.h>
-#include <string.h>
-#include <time.h>
-
-#include "base/deadline.h"
-#include "base/host_name.h"
-#include "base/log.h"
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/corosync_conf.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/prompt.h"
 #include "cli/subcommand.h"
-#include "cli/words.h"
 #include "cli/xml_edit.h"
 #include "cluster/allow_list.h"
 #include "cluster/capacity.h"

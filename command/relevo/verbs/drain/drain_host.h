@@ -3,9 +3,7 @@
 #ifndef RELEVO_DRAIN_HOST_H
 #define RELEVO_DRAIN_HOST_H
 
-#include <stdbool.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 
 struct drain_options {
 	bool yes, end, upgrade, print;

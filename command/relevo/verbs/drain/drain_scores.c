@@ -2,11 +2,8 @@
 /* drain_scores: derives the scores of a drain from those of the configuration. */
 #include "verbs/drain/drain_scores.h"
 
-#include <string.h>
-
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/constraint_lookup.h"
+#include "cli/common.h"
 #include "cluster/drain_state.h"
 
 #define BASE_MIN    100000

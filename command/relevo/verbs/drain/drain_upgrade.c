@@ -7,28 +7,13 @@
  */
 #include "verbs/drain/drain_upgrade.h"
 
-#include <errno.h>
-#include <libxml/tree.h>
 #include <poll.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/file.h>
-#include <time.h>
 
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/host_name.h"
-#include "base/log.h"
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/corosync_conf.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/prompt.h"
 #include "cli/subcommand.h"
-#include "cli/words.h"
 #include "cluster/activity.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/conflicts.h"

@@ -3,8 +3,7 @@
 #ifndef RELEVO_DRAIN_UPGRADE_H
 #define RELEVO_DRAIN_UPGRADE_H
 
-#include "base/deadline.h"
-#include "cli/message.h"
+#include "cli/common.h"
 
 enum exit_code drain_upgrade(const char *name);
 

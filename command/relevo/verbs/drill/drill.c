@@ -4,22 +4,10 @@
  * tolerate the failure, and prompts. Then it moves services away, measures the clients' downtime,
  * and fails back.
  */
-#include <errno.h>
 #include <jansson.h>
-#include <libxml/tree.h>
-#include <limits.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
-#include <strings.h>
 
 #include "balancing/served.h"
-#include "base/deadline.h"
-#include "base/host_name.h"
-#include "base/log.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/prompt.h"
 #include "cli/subcommand.h"
 #include "cluster/allow_list.h"

@@ -2,24 +2,11 @@
 /* drill_watchdog: runs lib/scripts/watchdog-drill.sh on the hosts, and evaluates the result. */
 #include "verbs/drill/drill_watchdog.h"
 
-#include <errno.h>
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
 #include "base/child.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/log.h"
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/corosync_conf.h"
 #include "cib/fence_devices.h"
 #include "cib/fence_levels.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/cluster_timeouts.h"
 #include "cluster/fencing_time.h"
 #include "fencing/sbd_config.h"

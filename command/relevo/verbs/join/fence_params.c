@@ -3,13 +3,8 @@
  */
 #include "verbs/join/fence_params.h"
 
-#include <string.h>
-
 #include "base/child.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 
 #define METADATA_MAX (1 << 20)
 #define METADATA_MS  10000

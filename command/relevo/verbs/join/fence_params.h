@@ -3,9 +3,7 @@
 #ifndef RELEVO_FENCE_PARAMS_H
 #define RELEVO_FENCE_PARAMS_H
 
-#include <stdbool.h>
-
-#include "cli/words.h"
+#include "cli/common.h"
 
 /* Splits a text such as "ip=192.0.2.9 port=1". NULL if it has a word of another form. */
 struct words *fence_params_parse(const char *text);

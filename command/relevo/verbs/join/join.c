@@ -3,30 +3,15 @@
  * relevo join: creates a cluster of this host and others, adds hosts, or replaces a dead host by
  * a newly installed one. Each step can be repeated, so the same command resumes an interrupted run.
  */
-#include <errno.h>
-#include <libxml/tree.h>
-#include <limits.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/utsname.h>
 
 #include "balancing/service_follow.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
 #include "base/file.h"
-#include "base/host_name.h"
-#include "base/log.h"
 #include "base/value.h"
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/corosync_conf.h"
 #include "cib/fence_devices.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/subcommand.h"
-#include "cli/words.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/constraints.h"
 #include "cluster/host_lookup.h"

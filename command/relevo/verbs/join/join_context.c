@@ -2,10 +2,8 @@
 /* join_context: the options of `relevo join`, and sets of its hosts. */
 #include "verbs/join/join_context.h"
 
-#include <libxml/tree.h>
-
-#include "cib/cib.h"
 #include "cib/fence_devices.h"
+#include "cli/common.h"
 
 struct join_options join_options;
 

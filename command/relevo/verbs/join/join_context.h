@@ -3,11 +3,8 @@
 #ifndef RELEVO_JOIN_CONTEXT_H
 #define RELEVO_JOIN_CONTEXT_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
 #include "cib/corosync_conf.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/cib_draft.h"
 #include "cluster/cluster_tools.h"
 #include "remote/plan.h"

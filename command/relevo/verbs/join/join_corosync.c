@@ -5,20 +5,9 @@
  */
 #include "verbs/join/join_corosync.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/host_name.h"
 #include "base/value.h"
-#include "cib/cib.h"
 #include "cib/corosync_conf.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/quorum_settings.h"
 #include "cluster/tuned_properties.h"
 #include "net/prefix.h"

@@ -6,21 +6,9 @@
  */
 #include "verbs/join/join_disks.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/deadline.h"
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/corosync_conf.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/format.h"
-#include "cli/message.h"
-#include "cli/words.h"
 #include "drbd/drbd.h"
 #include "guest/drbd/drbd_config.h"
 #include "guest/drbd/drbd_create.h"

@@ -3,9 +3,7 @@
 #ifndef RELEVO_JOIN_FENCE_H
 #define RELEVO_JOIN_FENCE_H
 
-#include <stdbool.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "verbs/join/join_context.h"
 
 /*

@@ -5,15 +5,9 @@
  */
 #include "verbs/join/join_forecast.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/fence_forecast.h"
 #include "cib/fence_levels.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/cib_draft.h"
 #include "remote/watchdog_levels.h"
 #include "verbs/join/join_context.h"

@@ -2,11 +2,7 @@
 /* join_future: new nodes count as off, because no VM is sure to be admitted there. */
 #include "verbs/join/join_future.h"
 
-#include <string.h>
-
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/cib_draft.h"
 #include "cluster/cib_effects.h"

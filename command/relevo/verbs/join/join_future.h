@@ -3,9 +3,7 @@
 #ifndef RELEVO_JOIN_FUTURE_H
 #define RELEVO_JOIN_FUTURE_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
+#include "cli/common.h"
 #include "verbs/join/join_context.h"
 
 /* Sets join->future: the CIB, in which the new nodes are present and off. */

@@ -2,13 +2,7 @@
 /* join_hold: the locks are taken on this host, and one call to each other node tests them all. */
 #include "verbs/join/join_hold.h"
 
-#include <string.h>
-
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "remote/plan.h"
 #include "remote/plan_run.h"
 #include "remote/shell.h"

@@ -6,17 +6,10 @@
 #include "verbs/join/join_hosts.h"
 
 #include <netdb.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/socket.h>
 
-#include "base/deadline.h"
-#include "base/host_name.h"
-#include "cib/cib.h"
 #include "cib/corosync_conf.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "guest/host_list.h"
 #include "net/prefix.h"
 #include "remote/host_facts.h"

@@ -3,10 +3,7 @@
 #ifndef RELEVO_JOIN_HOSTS_H
 #define RELEVO_JOIN_HOSTS_H
 
-#include <stdbool.h>
-
-#include "base/deadline.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "verbs/join/join_context.h"
 
 /* Queries all hosts, and refuses a host that cannot be part of this cluster. */

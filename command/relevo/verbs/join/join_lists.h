@@ -3,9 +3,7 @@
 #ifndef RELEVO_JOIN_LISTS_H
 #define RELEVO_JOIN_LISTS_H
 
-#include <libxml/tree.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "verbs/join/join_context.h"
 #include "verbs/join/join_survey.h"
 

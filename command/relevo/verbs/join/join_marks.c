@@ -5,9 +5,7 @@
  */
 #include "verbs/join/join_marks.h"
 
-#include <string.h>
-
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "guest/guest_xml.h"
 
 #define MARK_PREFIX ".relevo-join-"

@@ -5,14 +5,8 @@
  */
 #include "verbs/join/join_network.h"
 
-#include <libxml/tree.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/cleanup.h"
 #include "cib/corosync_conf.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/cluster_timeouts.h"
 #include "cluster/quorum_settings.h"
 #include "cluster/watchdog_state.h"

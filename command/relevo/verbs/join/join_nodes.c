@@ -2,13 +2,7 @@
 /* join_nodes: a value that is already set changes only by an option, and only for a named host. */
 #include "verbs/join/join_nodes.h"
 
-#include <stdio.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/format.h"
 #include "cli/size_option.h"
 #include "cli/xml_edit.h"

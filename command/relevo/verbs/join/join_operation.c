@@ -2,9 +2,7 @@
 /* join_operation: the topic of a join is the set of its parts, as a number. */
 #include "verbs/join/join_operation.h"
 
-#include <stddef.h>
-
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "remote/operation.h"
 #include "verbs/join/join_context.h"
 

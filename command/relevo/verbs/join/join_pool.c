@@ -5,16 +5,8 @@
  */
 #include "verbs/join/join_pool.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/host_name.h"
 #include "base/state.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/allow_list.h"
 #include "cluster/cib_draft.h"

@@ -4,14 +4,9 @@
 
 #include <nettle/sha2.h>
 #include <stdint.h>
-#include <stdio.h>
-#include <string.h>
 
-#include "base/cleanup.h"
-#include "base/host_name.h"
 #include "cib/corosync_conf.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "net/prefix.h"
 #include "remote/plan.h"
 #include "remote/reply.h"

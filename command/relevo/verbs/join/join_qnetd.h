@@ -3,9 +3,7 @@
 #ifndef RELEVO_JOIN_QNETD_H
 #define RELEVO_JOIN_QNETD_H
 
-#include <stdbool.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "verbs/join/join_context.h"
 
 /* A name that no other cluster has, because qnetd tells clusters apart by name alone. */

@@ -2,16 +2,9 @@
 /* join_roles: a member keeps its role, because its VMs, replicas and services depend on it. */
 #include "verbs/join/join_roles.h"
 
-#include <stdio.h>
-#include <string.h>
-
 #include "balancing/served.h"
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/corosync_conf.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/host_list.h"
 #include "remote/plan.h"
 

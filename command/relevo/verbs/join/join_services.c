@@ -5,12 +5,7 @@
  */
 #include "verbs/join/join_services.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "remote/plan.h"
 #include "remote/reply.h"
 #include "remote/shell.h"

@@ -2,14 +2,7 @@
 /* join_survey: one call to each node, whatever the number of VMs. */
 #include "verbs/join/join_survey.h"
 
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/deadline.h"
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/constraints.h"
 #include "cluster/node_status.h"

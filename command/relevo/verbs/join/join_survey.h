@@ -3,11 +3,7 @@
 #ifndef RELEVO_JOIN_SURVEY_H
 #define RELEVO_JOIN_SURVEY_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "remote/host_facts.h"
 #include "verbs/join/join_context.h"
 

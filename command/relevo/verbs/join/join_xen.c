@@ -2,13 +2,7 @@
 /* join_xen: a cluster may have hosts of both kinds, and each VM gets only those of its own. */
 #include "verbs/join/join_xen.h"
 
-#include <stdio.h>
-#include <string.h>
-
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/hypervisor.h"
 #include "remote/plan.h"
 

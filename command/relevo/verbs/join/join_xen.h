@@ -3,10 +3,7 @@
 #ifndef RELEVO_JOIN_XEN_H
 #define RELEVO_JOIN_XEN_H
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "verbs/join/join_context.h"
 #include "verbs/join/join_survey.h"
 

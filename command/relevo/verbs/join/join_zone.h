@@ -3,9 +3,7 @@
 #ifndef RELEVO_JOIN_ZONE_H
 #define RELEVO_JOIN_ZONE_H
 
-#include <libxml/tree.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "verbs/join/join_context.h"
 
 /* join->future has the new zones, and `before` the old ones. Refuses if a VM would stop or move. */

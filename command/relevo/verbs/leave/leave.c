@@ -4,29 +4,14 @@
  * have recorded about it. The host must be drained or off. Each step can be repeated, so the same
  * command resumes an interrupted run.
  */
-#include <errno.h>
-#include <libxml/tree.h>
 #include <netdb.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <strings.h>
 
 #include "balancing/service_follow.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/host_name.h"
-#include "base/log.h"
-#include "base/xml.h"
-#include "cib/cib.h"
 #include "cib/corosync_conf.h"
 #include "cib/fence_devices.h"
 #include "cib/fence_forecast.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/subcommand.h"
-#include "cli/words.h"
 #include "cluster/cib_draft.h"
 #include "cluster/cluster_timeouts.h"
 #include "cluster/cluster_tools.h"

@@ -2,15 +2,8 @@
 /* leave_guests: the host is drained or off by now, so it is compared with what it could run. */
 #include "verbs/leave/leave_guests.h"
 
-#include <stdio.h>
-#include <string.h>
-
 #include "balancing/served.h"
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/allow_list.h"
 #include "cluster/capacity.h"

@@ -3,10 +3,7 @@
 #ifndef RELEVO_LEAVE_GUESTS_H
 #define RELEVO_LEAVE_GUESTS_H
 
-#include <libxml/tree.h>
-
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 
 /* The VMs without failover on this host. If it is off, their resources leave the cluster with it.
  */

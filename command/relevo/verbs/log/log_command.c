@@ -1,21 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* relevo log: asks each node for the lines of its logs that matter, and prints one timeline. */
-#include <errno.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <time.h>
 
 #include "balancing/served.h"
-#include "base/cleanup.h"
 #include "base/json.h"
 #include "base/value.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/plain.h"
 #include "cli/subcommand.h"
-#include "cli/words.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/host_lookup.h"
 #include "remote/reply.h"

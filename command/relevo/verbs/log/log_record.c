@@ -6,12 +6,9 @@
 #include "verbs/log/log_record.h"
 
 #include <ctype.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
-#include "cib/cib.h"
 #include "cli/command_log.h"
+#include "cli/common.h"
 
 #define SECONDS_MAX 1e11
 

@@ -5,14 +5,8 @@
  */
 #include "verbs/log/log_timeline.h"
 
-#include <stdarg.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/format.h"
-#include "cli/words.h"
 #include "drbd/replica_codes.h"
 
 /* Two hosts log the same thing within this many ms, also if their clocks differ a little. */

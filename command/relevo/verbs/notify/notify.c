@@ -1,13 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* relevo notify: sets up, tests and removes notifications on all nodes. */
-#include <stdbool.h>
-#include <stdio.h>
 #include <sys/stat.h>
-#include <time.h>
 
-#include "base/deadline.h"
-#include "base/log.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/subcommand.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"

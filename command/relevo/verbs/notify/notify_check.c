@@ -5,21 +5,9 @@
  */
 #include "verbs/notify/notify_check.h"
 
-#include <errno.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <time.h>
-
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/log.h"
 #include "base/parallel.h"
 #include "base/state.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/plain.h"
 #include "cli/subcommand.h"
 #include "cluster/cluster_query.h"

@@ -3,8 +3,7 @@
 #ifndef RELEVO_NOTIFY_CHECK_H
 #define RELEVO_NOTIFY_CHECK_H
 
-#include "base/deadline.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "verbs/notify/notify_config.h"
 
 /* The set of cluster properties that has the last notice of each channel. */

@@ -3,21 +3,13 @@
  * strictly. */
 #include "verbs/notify/notify_config.h"
 
-#include <errno.h>
 #include <jansson.h>
-#include <stdbool.h>
-#include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
 
-#include "base/cleanup.h"
 #include "base/file.h"
 #include "base/json.h"
 #include "base/secret.h"
 #include "base/value.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "verbs/notify/notify_url.h"
 #include "verbs/notify/notify_webhook.h"
 

@@ -4,10 +4,7 @@
 #ifndef RELEVO_NOTIFY_CONFIG_H
 #define RELEVO_NOTIFY_CONFIG_H
 
-#include <stdbool.h>
-
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "verbs/notify/notify_webhook.h"
 
 #define NOTIFY_CONFIG "/etc/relevo/notify.json"

@@ -6,13 +6,9 @@
 #include "verbs/notify/notify_event.h"
 
 #include <inttypes.h>
-#include <stdbool.h>
 #include <stdint.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
-#include "base/cleanup.h"
+#include "cli/common.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/data_records.h"

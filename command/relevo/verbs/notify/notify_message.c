@@ -2,17 +2,9 @@
 /* notify_message: the problems and their remedies are those of `relevo status`. */
 #include "verbs/notify/notify_message.h"
 
-#include <stdarg.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
-#include <time.h>
-
 #include "base/state.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/plain.h"
-#include "cli/words.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "report/backup_problems.h"

@@ -2,16 +2,8 @@
 /* notify_peers: a heartbeat is judged by when it last changed, so the clocks need not agree. */
 #include "verbs/notify/notify_peers.h"
 
-#include <stdbool.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/deadline.h"
-#include "base/log.h"
 #include "base/state.h"
-#include "base/xml.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/subcommand.h"
 #include "cluster/cluster_state.h"
 #include "cluster/cluster_tools.h"

@@ -2,22 +2,11 @@
 /* notify_send: curl gets its URL on standard input, because other users can read its arguments. */
 #include "verbs/notify/notify_send.h"
 
-#include <errno.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/mman.h>
-#include <time.h>
-#include <unistd.h>
 
 #include "base/child.h"
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/plain.h"
-#include "cli/words.h"
 #include "verbs/notify/notify_config.h"
 #include "verbs/notify/notify_event.h"
 #include "verbs/notify/notify_message.h"

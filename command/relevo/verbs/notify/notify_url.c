@@ -6,18 +6,11 @@
 #include "verbs/notify/notify_url.h"
 
 #include <ctype.h>
-#include <errno.h>
 #include <nettle/base64.h>
-#include <stdbool.h>
 #include <stdint.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <strings.h>
 
 #include "base/value.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 
 #define PORT_MAX    65535
 #define TOKEN_MIN   4        /* characters of a token that has a digit */

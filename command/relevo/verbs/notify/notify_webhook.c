@@ -5,15 +5,10 @@
 
 #include <fnmatch.h>
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
-#include <stdlib.h>
-#include <string.h>
 
-#include "base/cleanup.h"
 #include "base/json.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "verbs/notify/notify_event.h"
 #include "verbs/notify/notify_message.h"
 #include "verbs/notify/notify_url.h"

@@ -3,9 +3,7 @@
 #ifndef RELEVO_NOTIFY_WEBHOOK_H
 #define RELEVO_NOTIFY_WEBHOOK_H
 
-#include <stdbool.h>
-
-#include "cli/words.h"
+#include "cli/common.h"
 #include "verbs/notify/notify_message.h"
 #include "verbs/notify/notify_url.h"
 

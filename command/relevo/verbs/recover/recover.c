@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* relevo recover: makes the two decisions about replicas that the cluster must not make by itself.
  */
-#include "base/deadline.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/subcommand.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_tools.h"

@@ -6,14 +6,7 @@
  */
 #include "verbs/recover/recover_alone.h"
 
-#include <stdbool.h>
-#include <stdio.h>
-
-#include "base/cleanup.h"
-#include "base/host_name.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/constraints.h"

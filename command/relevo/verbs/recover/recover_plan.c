@@ -6,15 +6,7 @@
  */
 #include "verbs/recover/recover_plan.h"
 
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <string.h>
-
-#include "base/host_name.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/cib_draft.h"
 #include "cluster/cluster_state.h"

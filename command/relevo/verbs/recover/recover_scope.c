@@ -2,10 +2,7 @@
 /* recover_scope: follows the links between services and DRBD resources until nothing is added. */
 #include "verbs/recover/recover_scope.h"
 
-#include <stdbool.h>
-#include <stddef.h>
-
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cluster/cluster_state.h"
 #include "cluster/constraints.h"
 

@@ -2,13 +2,8 @@
 /* recover_sides: the amounts come from DRBD's bitmaps. */
 #include "verbs/recover/recover_sides.h"
 
-#include <stdbool.h>
-#include <stdio.h>
-
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/format.h"
-#include "cli/message.h"
-#include "cli/words.h"
 #include "cluster/cluster_state.h"
 #include "cluster/resource_status.h"
 #include "drbd/drbd.h"

@@ -3,10 +3,7 @@
 #ifndef RELEVO_RECOVER_SIDES_H
 #define RELEVO_RECOVER_SIDES_H
 
-#include <stdbool.h>
-#include <stdio.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/cluster_state.h"
 #include "drbd/drbd.h"
 #include "remote/host_facts.h"

@@ -2,13 +2,7 @@
 /* recover_split_brain: decides which host's data is kept, and tells the user what that costs. */
 #include "verbs/recover/recover_split_brain.h"
 
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
-
-#include "base/host_name.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/cluster_state.h"
 #include "cluster/host_lookup.h"
 #include "cluster/replica_state.h"

@@ -3,23 +3,12 @@
  * relevo restore: writes the disks of a backup to their targets, and starts the VM. The VM either
  * replaces the original, or runs next to it under another name.
  */
-#include <errno.h>
-#include <limits.h>
 #include <signal.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
-#include "base/deadline.h"
-#include "base/log.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/prompt.h"
 #include "cli/subcommand.h"
-#include "cli/words.h"
 #include "cluster/cluster_tools.h"
 #include "guest/guest_xml.h"
 #include "guest/hypervisor.h"

@@ -2,16 +2,10 @@
 /* restore_backup: the VM's definition says which images a backup should have. */
 #include "verbs/restore/restore_backup.h"
 
-#include <errno.h>
 #include <fcntl.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
 
-#include "base/cleanup.h"
 #include "base/file.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "guest/image.h"
 #include "storage/backup_manifest.h"
 #include "storage/restic.h"

@@ -3,10 +3,7 @@
 #ifndef RELEVO_RESTORE_BACKUP_H
 #define RELEVO_RESTORE_BACKUP_H
 
-#include <limits.h>
-#include <stdbool.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "verbs/restore/restore_context.h"
 
 /* `needs_all` refuses a backup that lacks the image of a writable disk. */

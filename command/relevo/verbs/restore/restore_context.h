@@ -3,11 +3,7 @@
 #ifndef RELEVO_RESTORE_CONTEXT_H
 #define RELEVO_RESTORE_CONTEXT_H
 
-#include <limits.h>
-#include <stdbool.h>
-#include <stddef.h>
-
-#include "cli/words.h"
+#include "cli/common.h"
 #include "cluster/cluster_tools.h"
 #include "guest/guest_xml.h"
 #include "guest/hypervisor.h"

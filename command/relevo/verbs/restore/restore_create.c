@@ -5,18 +5,13 @@
  */
 #include "verbs/restore/restore_create.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
-#include "base/cleanup.h"
 #include "base/file.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/subcommand.h"
 #include "guest/guest.h"
 #include "guest/image.h"

@@ -6,9 +6,7 @@
 #ifndef RELEVO_RESTORE_CREATE_H
 #define RELEVO_RESTORE_CREATE_H
 
-#include <stdbool.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "ocf/param.h"
 #include "verbs/restore/restore_context.h"
 

@@ -2,19 +2,11 @@
 /* restore_domain: the helper `backup` calls libvirt. */
 #include "verbs/restore/restore_domain.h"
 
-#include <errno.h>
 #include <fcntl.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
 
-#include "base/cleanup.h"
-#include "base/deadline.h"
 #include "base/file.h"
 #include "base/helper.h"
-#include "base/xml.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "guest/vm_needs.h"
 #include "libvirt/virt_xml.h"
 #include "verbs/restore/restore_xen.h"

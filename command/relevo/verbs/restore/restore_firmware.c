@@ -5,16 +5,10 @@
  */
 #include "verbs/restore/restore_firmware.h"
 
-#include <errno.h>
-#include <limits.h>
-#include <stdbool.h>
-#include <stdio.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
-#include "base/cleanup.h"
 #include "base/file.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "guest/firmware_store.h"
 #include "libvirt/virt_files.h"
 #include "libvirt/virt_xml.h"

@@ -2,10 +2,8 @@
 /* restore_match: a target name is no identity, because the next attached disk gets a free one. */
 #include "verbs/restore/restore_match.h"
 
-#include <string.h>
-#include <strings.h>
-
 #include "base/file.h"
+#include "cli/common.h"
 #include "guest/guest_xml.h"
 
 static const struct storage_use *find_named_disk(const struct storage_user *user, const char *name)

@@ -2,14 +2,8 @@
 /* restore_restic: restic checks the hash of all that it reads, so the stream has no checksums. */
 #include "verbs/restore/restore_restic.h"
 
-#include <errno.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
-
 #include "base/state.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "guest/image.h"
 #include "storage/backup_files.h"
 #include "storage/backup_stream.h"

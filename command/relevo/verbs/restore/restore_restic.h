@@ -3,8 +3,7 @@
 #ifndef RELEVO_RESTORE_RESTIC_H
 #define RELEVO_RESTORE_RESTIC_H
 
-#include "base/log.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "guest/guest_xml.h"
 
 /*

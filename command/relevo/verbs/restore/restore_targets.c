@@ -3,17 +3,10 @@
 #include "verbs/restore/restore_targets.h"
 
 #include <fcntl.h>
-#include <limits.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
-#include <unistd.h>
 
-#include "base/cleanup.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "guest/image.h"
 #include "guest/storage_users.h"
 #include "storage/backup_files.h"

@@ -5,18 +5,8 @@
  */
 #include "verbs/restore/restore_use.h"
 
-#include <errno.h>
-#include <libxml/tree.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
-#include <strings.h>
-#include <unistd.h>
-
-#include "base/deadline.h"
 #include "base/helper.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/node_status.h"
 #include "cluster/resource_status.h"

@@ -3,8 +3,7 @@
 #ifndef RELEVO_RESTORE_USE_H
 #define RELEVO_RESTORE_USE_H
 
-#include "base/deadline.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "verbs/restore/restore_context.h"
 
 /* Records the VM's present definition and its cluster resource, and maps the targets to them. */

@@ -2,15 +2,7 @@
 /* restore_volumes: the LVM tag of a volume names the VM that owns it. */
 #include "verbs/restore/restore_volumes.h"
 
-#include <errno.h>
-#include <libxml/tree.h>
-#include <string.h>
-#include <unistd.h>
-
-#include "base/deadline.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/cluster_tools.h"
 #include "drbd/device_writer.h"
 #include "guest/guest_parts.h"

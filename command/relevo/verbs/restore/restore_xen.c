@@ -2,12 +2,7 @@
 /* restore_xen: libvirt does not know a guest that xl has started, so Xen is asked. */
 #include "verbs/restore/restore_xen.h"
 
-#include <libxml/tree.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/xml.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/hypervisor.h"
 #include "guest/xen.h"

@@ -3,10 +3,7 @@
 #ifndef RELEVO_RESTORE_XEN_H
 #define RELEVO_RESTORE_XEN_H
 
-#include <stdbool.h>
-
-#include "base/deadline.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "verbs/restore/restore_context.h"
 
 /* Refuses if Xen has a domain with the VM's name or UUID, such as one that xl has started. */

@@ -3,12 +3,9 @@
  * relevo rollback: copies this host's snapshot onto the VM's devices, through DRBD. The snapshot
  * does not change by that, so the command can be repeated on any host of the VM.
  */
-#include <stdio.h>
-#include <string.h>
 
 #include "base/state.h"
-#include "base/xml.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/prompt.h"
 #include "cli/subcommand.h"
 #include "cli/xml_edit.h"

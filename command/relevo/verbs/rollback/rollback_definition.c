@@ -2,14 +2,8 @@
 /* rollback_definition: the parameters of the VM's resource are the cluster's, and stay. */
 #include "verbs/rollback/rollback_definition.h"
 
-#include <errno.h>
-#include <string.h>
-
-#include "base/cleanup.h"
 #include "base/file.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/guest.h"
 #include "guest/guest_check.h"

@@ -1,14 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* relevo serve: creates a highly available address, and optionally a load balancer behind it. */
-#include <stdbool.h>
-#include <string.h>
 
 #include "balancing/service_command.h"
-#include "base/deadline.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/subcommand.h"
-#include "cli/words.h"
 #include "ocf/param.h"
 #include "remote/plan_run.h"
 #include "verbs/subcommands.h"

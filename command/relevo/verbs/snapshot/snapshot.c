@@ -4,13 +4,9 @@
  * record in the CIB is written last and deleted first, so a snapshot is either complete or a
  * leftover.
  */
-#include <stdio.h>
-#include <string.h>
-#include <time.h>
 
 #include "base/state.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/format.h"
 #include "cli/subcommand.h"
 #include "cluster/data_records.h"

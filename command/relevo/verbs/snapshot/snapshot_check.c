@@ -2,11 +2,7 @@
 /* snapshot_check: a snapshot that would lack a part of the VM is refused. */
 #include "verbs/snapshot/snapshot_check.h"
 
-#include <string.h>
-
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/format.h"
 #include "guest/guest.h"
 #include "guest/guest_firmware.h"

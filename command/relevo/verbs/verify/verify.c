@@ -1,16 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* relevo verify: compares the replicas of DRBD resources, records the result, and repairs on
  * request. */
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <time.h>
 
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "cli/arena.h"
+#include "cli/common.h"
 #include "cli/format.h"
-#include "cli/message.h"
 #include "cli/prompt.h"
 #include "cli/subcommand.h"
 #include "cluster/cluster_query.h"

@@ -6,12 +6,7 @@
  */
 #include "verbs/verify/verify_compare.h"
 
-#include <errno.h>
-#include <stdbool.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/cleanup.h"
+#include "cli/common.h"
 #include "drbd/replica_checksums.h"
 
 #define BATCH_REGIONS 1024

@@ -6,17 +6,8 @@
  */
 #include "verbs/verify/verify_overwrite.h"
 
-#include <stdbool.h>
-#include <stdio.h>
-#include <string.h>
-
-#include "base/cleanup.h"
-#include "base/xml.h"
-#include "cib/cib.h"
-#include "cli/arena.h"
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cli/prompt.h"
-#include "cli/words.h"
 #include "cluster/cluster_state.h"
 #include "cluster/host_lookup.h"
 #include "drbd/drbd.h"

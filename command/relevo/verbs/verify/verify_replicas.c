@@ -2,19 +2,10 @@
 /* verify_replicas: all hosts read the same regions at the same time, and send only checksums. */
 #include "verbs/verify/verify_replicas.h"
 
-#include <errno.h>
 #include <poll.h>
-#include <stdbool.h>
 #include <stdint.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "cli/arena.h"
-#include "cli/message.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "drbd/drbd.h"
 #include "drbd/replica_checksums.h"
 #include "guest/drbd/drbd_config.h"

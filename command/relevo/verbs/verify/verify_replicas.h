@@ -3,8 +3,7 @@
 #ifndef RELEVO_VERIFY_REPLICAS_H
 #define RELEVO_VERIFY_REPLICAS_H
 
-#include "base/log.h"
-#include "cli/words.h"
+#include "cli/common.h"
 #include "drbd/drbd.h"
 #include "remote/host_facts.h"
 #include "remote/shell.h"

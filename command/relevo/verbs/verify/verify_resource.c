@@ -5,14 +5,8 @@
  */
 #include "verbs/verify/verify_resource.h"
 
-#include <stdbool.h>
-#include <stdio.h>
-#include <time.h>
-
-#include "base/log.h"
+#include "cli/common.h"
 #include "cli/format.h"
-#include "cli/message.h"
-#include "cli/words.h"
 #include "cluster/cluster_state.h"
 #include "cluster/data_records.h"
 #include "remote/operation.h"

@@ -3,9 +3,7 @@
 #ifndef RELEVO_VERIFY_RESOURCE_H
 #define RELEVO_VERIFY_RESOURCE_H
 
-#include <stdbool.h>
-
-#include "cli/message.h"
+#include "cli/common.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/resource_status.h"
