@@ -57,3 +57,12 @@ lose_quorum() {
 	[ "$(crm_resource --resource web --meta --get-parameter target-role)" = Started ]
 	[ "$(grep -c 'name="target-role"' cib.xml) $(grep -c 'name="allow-migrate"' cib.xml)" = '1 1' ]
 }
+
+@test "a step may end a standby without quorum, because that concerns only the status section" {
+	two_hosts
+	start_cluster
+	lose_quorum
+	# shellcheck disable=SC2016 # for that shell
+	run -0 sh -ec '. "$1"; relevo_guard_cib; cibadmin --delete-all --force --xpath "//transient_attributes/*/nvpair"' \
+		sh "$TESTS/../command/relevo/remote/scripts/pacemaker.sh"
+}

@@ -280,6 +280,8 @@ for one in json.load(sys.stdin)["findings"]:
 	local drill code=0
 	stand_in stonith_admin ''
 	echo '<domain/>' | tee b/web.xml >/etc/relevo/web.xml
+	cibadmin --create --scope constraints --xml-text "<rsc_location id='cli-ban-web-on-a' rsc='web'><rule id='r' score='-INFINITY'>
+		<date_expression id='d' operation='lt' end='2001-01-01'/></rule></rsc_location>"
 	relevo drill move web --folder="$PWD/drills" --yes --timeout=60s >said 2>&1 3>&- &
 	drill=$!
 	until_true 30 grep -q relevo-drill-home cib.xml

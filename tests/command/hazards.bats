@@ -6,24 +6,24 @@
 # shellcheck disable=SC2016 # the stand-ins expand their own variables
 load ../support/offline-hosts.bash
 
-HAZARDS=(vm link backing pool domain xl template drbdconf lock mount lun differ unreadable name uuid busy remote)
+HAZARDS=(vm link backing pool domain xl template drbdconf lock mount lun differ unreadable name uuid busy remote copy doubt)
 
 # The storage, a letter for each hazard, and the command. R: it is refused. G: it goes on, because the hazard does not
 # concern it. A dot: that hazard cannot occur with that storage.
 TABLE=(
-	'files RRRRRRRRRR...RRRR remove web'
-	'files RGGGRRRGGG...RRRR remove web --keep-disk'
-	'files RRRRRRRRRR...RRRR change web vdb=-'
-	'files RRRRRRRRRR...RRRR restore backup --replace --stopped'
-	'san   RRRRRRRR..R..RRRR remove web'
-	'san   RRRRRRRR..R..RRRR change web vdb=-'
-	'drbd  RRRRRRRR...GGRRRR remove web'
-	'drbd  RRRRRRRR...RRRRRR remove web --keep-disk'
-	'drbd  RRRRRRRR...GGRRRR change web vdb=-'
-	'drbd  RRRRRRRR...RRRRRR change web replica=kvm-03'
-	'drbd  GGGGGGGG...RRRGRR change web vdb@new'
-	'drbd  RRRRRRRR...RRRRRR snapshot web'
-	'drbd  RRRRRRRR...RRRRRR rollback web'
+	'files RRRRRRRRRR...RRRRRR remove web'
+	'files RGGGRRRGGG...RRRRRR remove web --keep-disk'
+	'files RRRRRRRRRR...RRRRRR change web vdb=-'
+	'files RRRRRRRRRR...RRRRRG restore backup --replace --stopped'
+	'san   RRRRRRRR..R..RRRRRR remove web'
+	'san   RRRRRRRR..R..RRRRRR change web vdb=-'
+	'drbd  RRRRRRRR...GGRRRRRR remove web'
+	'drbd  RRRRRRRR...RRRRRRRR remove web --keep-disk'
+	'drbd  RRRRRRRR...GGRRRRRR change web vdb=-'
+	'drbd  RRRRRRRR...RRRRRRRR change web replica=kvm-03'
+	'drbd  GGGGGGGG...RRRGRRGG change web vdb@new'
+	'drbd  RRRRRRRR...RRRRRRRR snapshot web'
+	'drbd  RRRRRRRR...RRRRRRRR rollback web'
 )
 
 # These destroy something too, but need hosts that this suite does not have. Each has the test that is named.
@@ -191,6 +191,13 @@ add_hazard() { # HAZARD
 			on kvm-01 { address 192.0.2.1:7799; } on kvm-02 { address 192.0.2.2:7799; } }" >shared/second.conf
 		add_resource "$(mirror_entries second db | sed "s|<nvpair|<nvpair id='f' name='drbdconf' value='$WORK/shared/second.conf'/>&|")"
 		;;
+	copy) other_vm "$(drive /srv/db.raw vda | sed "s|</disk>|<mirror type='file' job='copy'><source file='$DISK'/></mirror>&|")" ;;
+	doubt)
+		printf 'QFI\373\0\0\0\11' >shared/db.qcow2
+		truncate -s 1M shared/db.qcow2
+		other_vm "$(drive "$WORK/shared/db.qcow2" vda qcow2)"
+		CAUSE='*does not report*'
+		;;
 	lock) # in another pid namespace, as on another host
 		qemu-nbd --fork --socket="$WORK/nbd" --pid-file="$WORK/holder" --format=raw "$DISK" 3>&-
 		CAUSE='*locked*'
@@ -247,6 +254,7 @@ try() { # ROW COLUMN
 	[ "${HAZARDS[$2]}" != lock ] || how=(unshare --mount --pid --fork --mount-proc)
 	said=$("${how[@]}" relevo "${words[@]}" --timeout=60s 2>&1 </dev/null) || code=$?
 	end_holder
+	[[ $verdict$code${words[0]} != G0restore ]] || return 0 # it asks nothing about a stopped VM
 	[ "$verdict" = R ] || CAUSE='*cannot prompt*'
 	# shellcheck disable=SC2053 # a pattern
 	[[ $code = 2 && ${said##*$'\n'} == $CAUSE && ! -e begun && $(state) = "$before" ]] ||
@@ -269,7 +277,7 @@ try() { # ROW COLUMN
 
 @test "each row is refused for one hazard, and each hazard for one row" {
 	local cell
-	for cell in 4,0 5,1 3,2 12,2 2,3 1,4 6,5 0,6 0,7 3,8 3,9 4,10 9,11 10,12 7,13 8,14 0,15 11,16; do
+	for cell in 4,0 5,1 3,2 12,2 2,3 1,4 6,5 0,6 0,7 3,8 3,9 4,10 9,11 10,12 7,13 8,14 0,15 11,16 0,17 2,18 0,8; do
 		try "${cell%,*}" "${cell#*,}"
 	done >wrong
 	[ ! -s wrong ] || fail "$(<wrong)"

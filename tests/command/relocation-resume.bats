@@ -382,12 +382,12 @@ survives_each_kill() { # LEAST-CHANGES MOVES WORD...
 	relevo drain a "${OPTIONS[@]}"
 	touch paused
 	relevo drain a --end "${OPTIONS[@]}" --limit=20s >said 2>&1 3>&- &
-	command=$!
+	local failback=$!
 	# The removal of the drain is the command's last write before it waits.
 	until_true 30 eval 'grep -q "</cib>" cib.xml && ! grep -q relevo-drain- cib.xml'
 	crm_resource --resource db --meta --set-parameter target-role --parameter-value Stopped
 	settle
-	wait $command || fail "$(<said)"
+	wait $failback || fail "$(<said)"
 }
 
 @test "a failback that times out names the VM that runs nowhere" {

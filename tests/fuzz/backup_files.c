@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* backup_files: a SHA256SUMS of any bytes; each name has a complete checksum. */
-#include "storage/backup_files.h"
+#include "storage/backups/backup_files.h"
 
 #include "base/cleanup.h"
 #include "input.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* backup_stream: no header or index gives a name that leaves its directory, or a negative size. */
-#include "storage/backup_stream.h"
+#include "storage/backups/backup_stream.h"
 
 #include "base/cleanup.h"
 #include "input.h"

@@ -3,7 +3,7 @@
 #include "base/cleanup.h"
 #include "base/xml.h"
 #include "command/relevo/cli/arena.h"
-#include "command/relevo/cluster/activity.h"
+#include "command/relevo/cluster/activities/activity.h"
 #include "input.h"
 
 /* The input's lines are the values of a marker's fields. */

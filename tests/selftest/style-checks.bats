@@ -29,7 +29,7 @@ write_object() { # SOURCE [FUNCTION...]
 # Runs a check on the tree in this directory.
 check() { # EXPRESSION
 	run -0 env PYTHONPATH="$TESTS/runner" python3 -Bc "
-import absent_phrases, dataclasses, house, linters, pathlib, shell_lint, shell_scripts, suite_rules, tidy
+import absent_phrases, dataclasses, house, linters, one_answer, pathlib, shell_lint, shell_scripts, suite_rules, tidy
 root = pathlib.Path('.')
 sources = sorted(map(str, root.rglob('*.c')))
 files = sorted(str(path) for path in root.rglob('*') if path.is_file())
@@ -106,6 +106,15 @@ complaints_are() { # LINE...
 		"  lib/net/one.c uses two of lib/net/two.c" \
 		"  lib/net/two.c uses three of lib/net/three.c" \
 		"  lib/net/three.c uses one of lib/net/one.c"
+}
+
+@test "a second reader of a definition's source is found, and a writer is accepted" {
+	write_file $C/guest/vm_definition.c 'xml_child(disk, "source");'
+	write_file $C/verbs/add/add_xen.c 'xml_add(disk, "source", "file", path, NULL);'
+	write_file $C/verbs/remove.c '' 'xml_get(xml_child(disk, "source"), "dev");' 'shell_command("lvremove --yes %s", path);'
+	check 'one_answer.complaints(root)'
+	complaints_are "$C/verbs/remove.c:2: read a definition through guest/vm_definition.h" \
+		"$C/verbs/remove.c:3: a step that destroys data needs a proof of the storage layer"
 }
 
 @test "a directory may have 25 C files, but not 26" {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* backup_files: the lines of SHA256SUMS, as sha256sum writes and accepts them. */
-#include "storage/backup_files.h"
+#include "storage/backups/backup_files.h"
 
 #include "base/cleanup.h"
 #include "tap.h"

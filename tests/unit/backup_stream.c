@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* backup_stream: the headers and the index of a streamed backup. */
-#include "storage/backup_stream.h"
+#include "storage/backups/backup_stream.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -4,7 +4,7 @@
 
 #include "base/cleanup.h"
 #include "cib/corosync_conf.h"
-#include "command/relevo/cluster/cluster_timeouts.h"
+#include "command/relevo/cluster/fencing/cluster_timeouts.h"
 #include "command/relevo/cluster/quorum_settings.h"
 #include "fencing_cib.h"
 #include "tap.h"

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "base/cleanup.h"
-#include "command/relevo/cluster/cluster_timeouts.h"
+#include "command/relevo/cluster/fencing/cluster_timeouts.h"
 #include "command/relevo/cluster/quorum_settings.h"
 #include "command/relevo/verbs/doctor/doctor_facts.h"
 #include "command/relevo/verbs/doctor/doctor_findings.h"

@@ -14,7 +14,7 @@
 #define IPV6   "[2001:db8:1234:5678:9abc:def0:1234:5678]:80"
 #define WIDEST 7.4 /* of a bold letter of 12 pixels */
 
-struct words {
+struct label {
 	double left, right, y;
 	const char *text;
 };
@@ -28,7 +28,7 @@ static double number(xmlNode *node, const char *name)
 	return result;
 }
 
-static struct words read_words(xmlNode *node)
+static struct label read_words(xmlNode *node)
 {
 	xmlChar *text = xmlNodeGetContent(node),
 		*anchor = xmlGetProp(node, (const xmlChar *)"text-anchor");
@@ -37,10 +37,10 @@ static struct words read_words(xmlNode *node)
 	double left = *anchor == 's' ? x : *anchor == 'e' ? x - width : x - width / 2;
 
 	xmlFree(anchor);
-	return (struct words){ left, left + width, number(node, "y"), (const char *)text };
+	return (struct label){ left, left + width, number(node, "y"), (const char *)text };
 }
 
-static void check_places(const struct words *all, int count, double width)
+static void check_places(const struct label *all, int count, double width)
 {
 	for (int i = 0; i < count; i++) {
 		ok(all[i].left >= 0 && all[i].right <= width, "'%s' is whole", all[i].text);
@@ -51,7 +51,7 @@ static void check_places(const struct words *all, int count, double width)
 	}
 }
 
-static bool has(const struct words *all, int count, const char *text)
+static bool has(const struct label *all, int count, const char *text)
 {
 	for (int i = 0; i < count; i++)
 		if (strcmp(all[i].text, text) == 0)
@@ -106,7 +106,7 @@ static void check(const char *service, int addresses, const char *const wanted[]
 	auto_free char *text = draw(service, addresses);
 	xmlDoc *document = xmlReadMemory(text, (int)strlen(text), NULL, NULL, 0);
 	xmlNode *root = xmlDocGetRootElement(document);
-	struct words all[200];
+	struct label all[200];
 	int count = 0;
 
 	ok(root != NULL, "it is XML");

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* fencing_time: how long the fencing of kvm-1 takes when it fails, and when its site is lost. */
-#include "command/relevo/cluster/fencing_time.h"
+#include "command/relevo/cluster/fencing/fencing_time.h"
 #include "base/cleanup.h"
 #include "fencing_cib.h"
 #include "tap.h"

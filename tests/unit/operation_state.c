@@ -7,7 +7,7 @@
 #include "base/cleanup.h"
 #include "command/relevo/cli/arena.h"
 #include "command/relevo/cli/words.h"
-#include "command/relevo/cluster/operation_state.h"
+#include "command/relevo/cluster/activities/operation_state.h"
 #include "tap.h"
 
 static const char *random_text(unsigned *seed, int least)

@@ -4,7 +4,7 @@
 
 #include "base/cleanup.h"
 #include "base/xml.h"
-#include "command/relevo/cluster/activity.h"
+#include "command/relevo/cluster/activities/activity.h"
 #include "command/relevo/relocate/migrations.h"
 #include "command/relevo/relocate/timed_constraints.h"
 #include "tap.h"

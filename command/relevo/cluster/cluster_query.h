@@ -7,10 +7,10 @@
 #define RELEVO_CLUSTER_QUERY_H
 
 #include "cli/common.h"
+#include "cluster/activities/operation_state.h"
 #include "cluster/cluster_state.h"
-#include "cluster/fencing_time.h"
+#include "cluster/fencing/fencing_time.h"
 #include "cluster/forecast.h"
-#include "cluster/operation_state.h"
 #include "cluster/votes.h"
 
 struct cluster_query {

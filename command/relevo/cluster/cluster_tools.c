@@ -131,12 +131,13 @@ const char *cluster_from_file(void)
 
 void cluster_own_name(char name[CLUSTER_NAME_MAX], const struct deadline *deadline)
 {
+	static char known[CLUSTER_NAME_MAX];
 	struct utsname host;
 
-	if (pacemaker_own_name(name, CLUSTER_NAME_MAX, deadline))
-		return;
+	if (!*known && !pacemaker_own_name(known, sizeof(known), deadline))
+		*known = '\0';
 	uname(&host);
-	snprintf(name, CLUSTER_NAME_MAX, "%s", host.nodename);
+	snprintf(name, CLUSTER_NAME_MAX, "%s", *known ? known : host.nodename);
 }
 
 struct cluster_call cluster_call_for(enum cluster_document which)

@@ -11,7 +11,7 @@
 #include "cluster/allow_list.h"
 #include "cluster/cluster_state.h"
 #include "cluster/constraints.h"
-#include "cluster/fencing_time.h"
+#include "cluster/fencing/fencing_time.h"
 #include "cluster/history.h"
 #include "cluster/local_firmware.h"
 #include "cluster/memory_use.h"

@@ -9,7 +9,7 @@
 
 #include "cli/common.h"
 #include "cluster/cluster_state.h"
-#include "cluster/fencing_time.h"
+#include "cluster/fencing/fencing_time.h"
 #include "cluster/resource_status.h"
 #include "cluster/votes.h"
 

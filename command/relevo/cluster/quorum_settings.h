@@ -8,7 +8,7 @@
 
 #include <stdbool.h>
 
-#include "cluster/cluster_timeouts.h"
+#include "cluster/fencing/cluster_timeouts.h"
 
 /*
  * True if quorum lets one host survive the loss of another under diskless sbd. With two_node, sbd

@@ -47,3 +47,9 @@ void guest_check_dependencies(struct plan *plan, const struct guest *guest, cons
 {
 	guest_check_needs(plan, guest, domain, NEED_SETUP | NEED_FILE, "the VM could not start");
 }
+
+void guest_check_firmware_hosts(struct plan *plan, const struct guest *guest, const xmlNode *domain)
+{
+	guest_check_needs(
+		plan, guest, domain, NEED_FIRMWARE, "the VM could not start with its firmware");
+}

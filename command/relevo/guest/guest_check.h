@@ -21,4 +21,8 @@ void guest_check_needs(struct plan *plan, const struct guest *guest, const xmlNo
 /* Adds the check that the hosts have the networks and files that a <domain> names, except disks. */
 void guest_check_dependencies(struct plan *plan, const struct guest *guest, const xmlNode *domain);
 
+/* Adds the checks that all hosts can restore the state, and can emulate the TPM. */
+void guest_check_firmware_hosts(
+	struct plan *plan, const struct guest *guest, const xmlNode *domain);
+
 #endif

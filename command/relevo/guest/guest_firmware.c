@@ -8,8 +8,6 @@
 #include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/guest.h"
-#include "guest/guest_check.h"
-#include "guest/vm_needs.h"
 #include "libvirt/virt_files.h"
 #include "libvirt/virt_xml.h"
 #include "remote/plan.h"
@@ -78,12 +76,6 @@ enum exit_code guest_check_firmware(const char *name, const struct domain_firmwa
 			"the TPM of '%s' cannot be replicated, because its <source> is a single file",
 			name);
 	return EXIT_OK;
-}
-
-void guest_check_firmware_hosts(struct plan *plan, const struct guest *guest, const xmlNode *domain)
-{
-	guest_check_needs(
-		plan, guest, domain, NEED_FIRMWARE, "the VM could not start with its firmware");
 }
 
 const char *guest_variables_file(const xmlNode *domain)

@@ -28,10 +28,6 @@ bool guest_read_firmware(const xmlNode *domain, struct domain_firmware *ret);
 /* Refuses firmware state that cannot be replicated. */
 enum exit_code guest_check_firmware(const char *name, const struct domain_firmware *firmware);
 
-/* Adds the checks that all hosts can restore the state, and can emulate the TPM. */
-void guest_check_firmware_hosts(
-	struct plan *plan, const struct guest *guest, const xmlNode *domain);
-
 /* The path of a store for a VM whose first disk is this file. */
 const char *guest_firmware_file(const char *name, const char *disk);
 

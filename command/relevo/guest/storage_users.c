@@ -198,7 +198,7 @@ static void add_host_definitions(struct reader *reader)
 		const struct vm_definition *definition;
 
 		if (strcmp(part.name, "failure") == 0)
-			reader->host->places.failure = path;
+			reader->host->unread = reader->host->places.failure = path;
 		if ((strcmp(part.name, "domain") != 0 && strcmp(part.name, "other") != 0) ||
 			(is_xl ? is_resource_xl_file(reader, part.text)
 			       : !is_libvirts && reader->users->cib))
@@ -504,6 +504,15 @@ static void add_layer(struct storage_question *question, const char *path)
 	add_use(question, use, path);
 }
 
+/* A raw disk has no layers, whatever its first bytes look like. */
+static void note_failure(const struct storage_question *question, const char *why)
+{
+	struct storage_user *user = question->use.user;
+
+	if (strcmp(question->use.format, "raw") != 0)
+		user->failure = user->host->places.failure = why;
+}
+
 /* A line of the part "layers" has a question's number, and a path or else the reason for its lack.
  */
 static void read_layers(struct storage_host *host, const char *reply)
@@ -520,9 +529,12 @@ static void read_layers(struct storage_host *host, const char *reply)
 			question = question->next;
 		if (question && strncmp(text, " /", 2) == 0)
 			add_layer(question, text + 1);
-		else if (question && strncmp(text, " !", 2) == 0 &&
-			 strcmp(question->use.format, "raw") != 0)
-			host->places.failure = text + 2;
+		else if (question && strncmp(text, " json:", strlen(" json:")) == 0)
+			note_failure(question,
+				arena_printf("the backing file of '%s' is not named by its path",
+					question->use.path));
+		else if (question && strncmp(text, " !", 2) == 0)
+			note_failure(question, text + 2);
 	}
 	host->questions = NULL;
 }

@@ -52,6 +52,7 @@ struct storage_user {
 	const char *name, *uuid; /* of a VM; "" if it is none, or if that is unknown */
 	const char *text;        /* the VM's definition, or "" */
 	const char *firmware_store;
+	const char *failure;       /* why one of its images may have further layers, or NULL */
 	bool has_definition;       /* false for a VM whose disks the host does not know */
 	bool has_fixed_generation; /* its <genid> has a value, which libvirt does not renew */
 	struct domain_firmware firmware;
@@ -63,6 +64,8 @@ struct storage_host {
 	struct storage_user *first;
 	struct disk_places
 		places; /* also has the host's name, and why its list may be incomplete */
+	const char
+		*unread; /* why a definition or a configuration is missing from the list, or NULL */
 	struct storage_question *questions; /* the uses that the host has not resolved yet */
 };
 

@@ -59,8 +59,8 @@ struct vm_reference vm_reference_of(const xmlNode *element)
 		.link = "",
 	};
 
-	while (xml_named(device, "backingStore") || xml_named(device, "dataStore") ||
-		xml_named(device, "source"))
+	while (device && (xml_named(device, "backingStore") || xml_named(device, "mirror") ||
+				 xml_named(device, "dataStore") || xml_named(device, "source")))
 		device = device->parent;
 	if (xml_named(device, "disk")) {
 		read_disk(device, &reference);
@@ -144,11 +144,18 @@ struct vm_reference *vm_references(const xmlNode *domain)
 
 		end = append_file(end, role, item, *path ? path : xml_text(item));
 		end = append_file(end, VM_BOOT_FILE, item, xml_get(item, "template"));
+		end = append_file(end, VM_FIRMWARE, item, xml_get(item, "path"));
 	}
 	xml_each (device, xml_child(domain, "devices"), NULL) {
 		end = append_layers(end, device);
+		end = append_layers(end, xml_child(device, "mirror"));
+		end = append_file(end, VM_DEVICE, NULL,
+			read_path(vm_next_source(xml_child(device, "source"))));
+		end = append_file(end, VM_DEVICE, NULL, xml_text(xml_child(device, "backend")));
 		end = append_file(end, VM_LOG, device, xml_get(xml_child(device, "log"), "file"));
 	}
+	xml_each (argument, xml_child(domain, "commandline"), "arg")
+		end = append_file(end, VM_DEVICE, NULL, xml_get(argument, "value"));
 	return first;
 }
 

@@ -13,7 +13,7 @@
 
 enum vm_role {
 	VM_DISK,      /* a disk, CD or floppy, also without a medium */
-	VM_LAYER,     /* a backing file or data file that the definition names below a disk */
+	VM_LAYER,     /* a disk's backing file or data file, or the target of its block copy */
 	VM_BOOT_FILE, /* a kernel, an initrd, a loader or the template of the UEFI variables */
 	VM_FIRMWARE,  /* the UEFI variables, or a file of the TPM's state */
 	VM_DIRECTORY, /* a directory that the host exports to the VM */

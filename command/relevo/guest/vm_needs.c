@@ -5,6 +5,7 @@
 #include <ctype.h>
 #include <fnmatch.h>
 
+#include "base/value.h"
 #include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/constraints.h"
@@ -25,6 +26,7 @@ struct collector {
 	const char *uri;
 	const char *group, *store; /* the parameters volume_group and firmware_store */
 	bool is_xen, is_xl;
+	bool starts_networks; /* the parameter start_resources */
 };
 
 static const char *one_line(const char *text)
@@ -174,8 +176,13 @@ static void add_interface(struct collector *collector, struct vm_reference nic)
 		nic.bridge = "";
 	else if (*script && !strstr(script, "vif-bridge"))
 		bridge_classes |= NEED_STRICT; /* another script may ignore or create the bridge */
+	if (xml_child(nic.element,
+		    "virtualport")) /* Open vSwitch may have bridges that the kernel does not see */
+		bridge_classes |= NEED_STRICT;
 	if (xml_is(nic.element, "type", "network"))
-		require(collector, NEED_SETUP, "network", collector->uri, nic.network);
+		require(collector, NEED_SETUP,
+			collector->starts_networks ? "defined-network" : "network", collector->uri,
+			nic.network);
 	else if (xml_is(nic.element, "type", "bridge"))
 		require(collector, bridge_classes, "interface", "-", nic.bridge);
 	else if (xml_is(nic.element, "type", "direct"))
@@ -457,6 +464,7 @@ struct vm_needs vm_needs_of(const xmlNode *vm, const struct vm_definition *defin
 
 	if (!definition || definition->is_guessed)
 		return (struct vm_needs){ .is_bound = true, .has_host_device = true };
+	value_bool(cib_parameter(vm, "start_resources"), &collector.starts_networks);
 	collector.domain = definition->domain;
 	collector.is_xl = definition->is_xl;
 	if (strpbrk(collector.uri, " \n")) /* it must be one word of a line */

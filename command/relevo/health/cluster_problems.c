@@ -5,9 +5,9 @@
 #include "cib/fence_devices.h"
 #include "cli/common.h"
 #include "cluster/cluster_state.h"
+#include "cluster/fencing/watchdog_state.h"
 #include "cluster/node_status.h"
 #include "cluster/votes.h"
-#include "cluster/watchdog_state.h"
 
 void find_cluster_problems(struct finder *finder)
 {

@@ -10,9 +10,9 @@
 #include "cib/quorum_guard.h"
 #include "cli/common.h"
 #include "cluster/cluster_state.h"
-#include "cluster/cluster_timeouts.h"
+#include "cluster/fencing/cluster_timeouts.h"
+#include "cluster/fencing/watchdog_state.h"
 #include "cluster/node_status.h"
-#include "cluster/watchdog_state.h"
 
 /* A guest node is fenced by stopping its resource. */
 static bool needs_fencing(const struct cluster_state *cluster, int node)

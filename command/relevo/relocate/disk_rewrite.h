@@ -8,7 +8,7 @@
 #define RELEVO_DISK_REWRITE_H
 
 #include "cli/common.h"
-#include "cluster/operation_state.h"
+#include "cluster/activities/operation_state.h"
 #include "relocate/target_role.h"
 #include "remote/operation.h"
 

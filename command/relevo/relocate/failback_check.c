@@ -5,6 +5,9 @@
 #include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/cib_draft.h"
+#include "cluster/cluster_tools.h"
+#include "cluster/node_status.h"
+#include "cluster/scheduler.h"
 #include "relocate/migration_targets.h"
 #include "relocate/relocation.h"
 #include "relocate/service_moves.h"
@@ -13,12 +16,16 @@ static void ban_from_target(struct relocation *relocation, const struct service_
 {
 	struct deadline deadline = deadline_in(relocation->timeout_ms);
 	struct cib_draft draft = draft_begin(NULL);
+	const char *id = arena_printf("cli-ban-%s-on-%s", vm->top, vm->to);
 	char why[REASON_MAX];
 
-	xml_add(draft_section(draft.cib, "constraints"), "rsc_location", "id",
-		arena_printf("cli-ban-%s-on-%s", vm->top, vm->to), "rsc", vm->top, "role",
-		"Started", "node", vm->to, "score", "-INFINITY", NULL);
-	if (draft_commit(&draft, &deadline, why) < 0)
+	xml_add(draft_section(draft.cib, "constraints"), "rsc_location", "id", id, "rsc", vm->top,
+		"role", "Started", "node", vm->to, "score", "-INFINITY", NULL);
+	/* An earlier ban with a lifetime has a rule, which excludes these attributes. */
+	if (cluster_delete_all(
+		    arena_printf("/cib/configuration/constraints/rsc_location[@id='%s'][rule]", id),
+		    &deadline, why) < 0 ||
+		draft_commit(&draft, &deadline, why) < 0)
 		relocate_record_problem(
 			relocation, "cannot keep '%s' off '%s': %s", vm->id, vm->to, why);
 	else
@@ -48,6 +55,15 @@ bool failback_check_moves(
 	return is_fit;
 }
 
+/* A host answers by ssh before it has its storage, so one that boots is checked only later. */
+static bool is_up(const struct relocation *relocation, const char *host)
+{
+	const xmlNode *status = scheduler_status(relocation->record->services.document);
+
+	return !relocation->fence_target && !relocation->fault &&
+	       status_find_node(status, host).online;
+}
+
 bool failback_check_homes(struct relocation *relocation)
 {
 	const struct service_moves *services = &relocation->record->services;
@@ -59,10 +75,10 @@ bool failback_check_homes(struct relocation *relocation)
 		const char *place = move_current_place(service);
 
 		/* A VM that is still on its way will arrive on its target. */
-		if (!*place || strchr(place, ' ') || move_is_home(service))
+		if (!*place || strchr(place, ' '))
 			place = service->to;
-		if (move_leaves(service) && *place && *service->home &&
-			strcmp(place, service->home) != 0 && !service->is_kept_stopped)
+		if (move_leaves(service) && *place && strcmp(place, service->home) != 0 &&
+			!service->is_kept_stopped && is_up(relocation, service->home))
 			returns.each[returns.count++] = (struct service_move){ .id = service->id,
 				.top = service->top,
 				.change = MOVE_RESTART,

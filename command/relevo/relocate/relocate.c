@@ -6,10 +6,10 @@
 #include <poll.h>
 
 #include "cli/common.h"
+#include "cluster/activities/conflicts.h"
+#include "cluster/activities/drain_state.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_tools.h"
-#include "cluster/conflicts.h"
-#include "cluster/drain_state.h"
 #include "cluster/node_status.h"
 #include "cluster/scheduler.h"
 #include "health/preflight.h"
@@ -239,7 +239,11 @@ static int write_constraints(struct relocation *relocation, int attempts, int al
 /* Returns 0, -EINTR after more than `allowed_signals`, or -ECOMM if the CIB refused the change. */
 static int renew_constraints(struct relocation *relocation, int allowed_signals)
 {
-	if (write_constraints(relocation, WRITE_ATTEMPTS, allowed_signals) == 0)
+	/* With no-quorum-policy=ignore, quorum returns only with the fenced node. */
+	int attempts = WRITE_ATTEMPTS +
+		       (relocation->fence_target ? (int)(relocation->limit_ms / 1000) : 0);
+
+	if (write_constraints(relocation, attempts, allowed_signals) == 0)
 		return 0;
 	return relocate_count_signals() > allowed_signals ? -EINTR : -ECOMM;
 }

@@ -10,7 +10,8 @@
 
 #include "relocate/relocation.h"
 
-/* Refuses if an activity in `cib` is in conflict (cluster/conflicts.h). `output` gets warnings. */
+/* Refuses if an activity in `cib` is in conflict (cluster/activities/conflicts.h). `output` gets
+ * warnings. */
 enum exit_code relocate_check_conflicts(
 	const struct relocation *relocation, const xmlDoc *cib, FILE *output);
 

@@ -5,12 +5,12 @@
 #include "cib/fence_levels.h"
 #include "cli/common.h"
 #include "cli/prompt.h"
-#include "cluster/activity.h"
+#include "cluster/activities/activity.h"
+#include "cluster/activities/drain_state.h"
+#include "cluster/activities/relocation_state.h"
 #include "cluster/cluster_tools.h"
-#include "cluster/drain_state.h"
 #include "cluster/history.h"
 #include "cluster/host_lookup.h"
-#include "cluster/relocation_state.h"
 #include "cluster/scheduler.h"
 #include "fencing/sbd_config.h"
 #include "relocate/failback_check.h"
@@ -424,14 +424,14 @@ static const char *spell_node(const xmlNode *cib, const char *name, bool may_be_
 	struct words nodes = { 0 };
 	int found;
 
-	xml_each (
-		node, xml_child(cib_configuration(cib), "nodes"), "node") { /* also remote nodes */
+	/* Unlike cib_each_node(), this includes the remote nodes. */
+	xml_each (node, xml_child(cib_configuration(cib), "nodes"), "node") {
 		if (may_be_site && strcmp(cib_site(node), name) == 0)
 			return name;
 		words_add(&nodes, xml_get(node, "uname"));
 	}
 	found = host_lookup(&nodes, name);
-	return found < 0 ? name : nodes.word[found];
+	return found >= 0 && found < nodes.count ? nodes.word[found] : name;
 }
 
 static void spell_names(const xmlNode *cib, struct relocation_marker *command)

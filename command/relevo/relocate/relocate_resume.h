@@ -7,7 +7,7 @@
 #define RELEVO_RELOCATE_RESUME_H
 
 #include "cli/common.h"
-#include "cluster/relocation_marker.h"
+#include "cluster/activities/relocation_marker.h"
 
 struct resumption {
 	struct relocation_marker

@@ -6,7 +6,7 @@
 #include <sys/types.h>
 
 #include "cli/common.h"
-#include "cluster/relocation_marker.h"
+#include "cluster/activities/relocation_marker.h"
 #include "relocate/migrations.h"
 #include "relocate/relocation_record.h"
 #include "relocate/service_moves.h"

@@ -3,8 +3,8 @@
 #include "relocate/start_guard.h"
 
 #include "cli/common.h"
-#include "cluster/activity.h"
-#include "cluster/conflicts.h"
+#include "cluster/activities/activity.h"
+#include "cluster/activities/conflicts.h"
 #include "guest/host_list.h"
 #include "remote/hold_ban.h"
 

@@ -8,9 +8,9 @@
 #define RELEVO_TIMED_CONSTRAINTS_H
 
 #include "cli/common.h"
+#include "cluster/activities/relocation_marker.h"
+#include "cluster/activities/relocation_state.h"
 #include "cluster/node_set.h"
-#include "cluster/relocation_marker.h"
-#include "cluster/relocation_state.h"
 #include "relocate/service_moves.h"
 
 #define RELOCATE_LIMIT_MIN 10000 /* ms */

@@ -7,7 +7,7 @@
 #define RELEVO_HOLD_BAN_H
 
 #include "cli/common.h"
-#include "cluster/activity.h"
+#include "cluster/activities/activity.h"
 #include "remote/hold_replicas.h"
 
 struct hold_ban {

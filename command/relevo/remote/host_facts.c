@@ -30,7 +30,7 @@ static void *append_row(void *rows, int *count, size_t size)
 
 static void read_volume(struct host_facts *facts, char *line)
 {
-	const char *path = next_field(&line);
+	const char *path = next_field(&line), *attributes;
 	struct host_volume *volume;
 
 	if (!*path) /* a pool has no device */
@@ -46,6 +46,8 @@ static void read_volume(struct host_facts *facts, char *line)
 	if (volume->is_thin) /* a thin snapshot outlives its origin */
 		*volume->origin = '\0';
 	snprintf(volume->uuid, sizeof(volume->uuid), "%s", next_field(&line));
+	attributes = next_field(&line);
+	volume->is_invalid = strlen(attributes) > 4 && strchr("IS", attributes[4]);
 }
 
 static void read_group(struct host_facts *facts, char *line)

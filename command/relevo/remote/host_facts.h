@@ -15,6 +15,7 @@ struct host_volume {
 	char origin[128]; /* if it is a snapshot that is removed with its origin, else "" */
 	long long size;   /* bytes */
 	bool is_thin;
+	bool is_invalid; /* a snapshot that has overflowed or had an I/O error */
 };
 
 /* A volume group on one host. */

@@ -13,9 +13,9 @@
 #include "cli/common.h"
 #include "cli/repeat_command.h"
 #include "cli/subcommand.h"
-#include "cluster/activity.h"
+#include "cluster/activities/activity.h"
+#include "cluster/activities/operation_state.h"
 #include "cluster/cluster_tools.h"
-#include "cluster/operation_state.h"
 
 #define RENEWAL_MS (OPERATION_LEASE_SECONDS * 1000 / 3)
 

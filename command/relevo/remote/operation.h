@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * Records an operation in the cluster from its first change to its last, so that relevo status
- * shows it if the command ends in between. See cluster/operation_state.h. The plan runner does this
- * for a plan that has an operation.
+ * shows it if the command ends in between. See cluster/activities/operation_state.h. The plan
+ * runner does this for a plan that has an operation.
  *
  * A record costs two changes of the CIB, however many steps there are. It is never a precondition:
  * a command that has to restore quorum must work without it.

@@ -33,8 +33,8 @@ int plan_open_lock(const char *path);
 
 /*
  * Only one command may change a subject at a time. It holds the lock on its own host, and checks
- * that the lock is free on the others, and that no activity is in conflict (cluster/conflicts.h).
- * Returns a descriptor, or reports why not and returns -1.
+ * that the lock is free on the others, and that no activity is in conflict
+ * (cluster/activities/conflicts.h). Returns a descriptor, or reports why not and returns -1.
  */
 int plan_lock(const struct plan *plan);
 

@@ -10,7 +10,7 @@
 #define RELEVO_WATCHDOG_PLAN_H
 
 #include "cli/common.h"
-#include "cluster/cluster_timeouts.h"
+#include "cluster/fencing/cluster_timeouts.h"
 #include "remote/plan.h"
 
 #define WATCHDOG_HOST RELEVO_LIBEXEC "/watchdog-host"

@@ -7,11 +7,11 @@
 #include "report/dashboard_sites.h"
 
 #include "cli/common.h"
+#include "cluster/activities/drain_state.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/constraints.h"
-#include "cluster/drain_state.h"
-#include "cluster/fencing_time.h"
+#include "cluster/fencing/fencing_time.h"
 #include "cluster/forecast.h"
 #include "cluster/memory_use.h"
 #include "cluster/replica_state.h"

@@ -9,7 +9,7 @@
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/data_records.h"
-#include "cluster/fencing_time.h"
+#include "cluster/fencing/fencing_time.h"
 #include "cluster/forecast.h"
 #include "cluster/memory_use.h"
 #include "cluster/replica_state.h"

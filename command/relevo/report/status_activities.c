@@ -10,10 +10,10 @@
 #include "cli/format.h"
 #include "cli/plain.h"
 #include "cli/quote.h"
-#include "cluster/activity.h"
+#include "cluster/activities/activity.h"
+#include "cluster/activities/drain_state.h"
+#include "cluster/activities/relocation_state.h"
 #include "cluster/constraints.h"
-#include "cluster/drain_state.h"
-#include "cluster/relocation_state.h"
 #include "report/status_format.h"
 
 /* The JSON of a record and of a relocation have different words for the unknown state. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * The activities (cluster/activity.h) in the output of relevo status, with the commands that
- * finish, cancel or dismiss them. Only one whose command is known to have ended is a problem.
+ * The activities (cluster/activities/activity.h) in the output of relevo status, with the commands
+ * that finish, cancel or dismiss them. Only one whose command is known to have ended is a problem.
  */
 #ifndef RELEVO_STATUS_ACTIVITIES_H
 #define RELEVO_STATUS_ACTIVITIES_H

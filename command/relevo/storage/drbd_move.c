@@ -17,7 +17,7 @@
 #include "remote/plan.h"
 #include "remote/shell.h"
 #include "remote/volume.h"
-#include "storage/replica_proof.h"
+#include "storage/remaining_replica.h"
 #include "storage/storage_kind.h"
 #include "storage/storage_proof.h"
 

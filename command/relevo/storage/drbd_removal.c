@@ -12,7 +12,7 @@
 #include "guest/guest_steps.h"
 #include "remote/host_facts.h"
 #include "remote/shell.h"
-#include "storage/replica_proof.h"
+#include "storage/remaining_replica.h"
 
 /* The line at which a DRBD resource begins in its file on this host, or 0. */
 static int find_resource_line(const struct guest *guest, int host, const char *mirror)

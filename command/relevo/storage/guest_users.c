@@ -55,7 +55,7 @@ static bool is_other_user(const struct guest *guest, const struct storage_user *
 		return !guest_is_own_definition(guest, user->text, strlen(user->text));
 	primitive = cib_find_primitive(xmlDocGetRootElement(guest->cib), user->id);
 	return primitive != guest->primitive &&
-	       (!guest_has_private_disks(guest) ||
+	       (user->has_definition || !guest_has_private_disks(guest) ||
 		       node_verdict_lasting(primitive, guest->hosts[0]) != NODE_BANNED);
 }
 
@@ -188,6 +188,17 @@ static enum exit_code refuse_use(const struct guest *guest, const struct storage
 		"'%s' stays: '%s' uses its disk, too", guest->name, user);
 }
 
+/* Why the host may have a user that is not known, or NULL. The VM's own images may be damaged. */
+static const char *find_doubt(const struct guest *guest, const struct storage_host *host)
+{
+	if (host->places.is_silent)
+		return host->places.failure;
+	for (const struct storage_user *user = host->first; user; user = user->next)
+		if (user->failure && is_other_user(guest, user))
+			return user->failure;
+	return host->unread;
+}
+
 enum exit_code guest_check_disk_users(
 	const struct guest *guest, const struct guest_disk *only, enum disk_fate fate)
 {
@@ -197,16 +208,18 @@ enum exit_code guest_check_disk_users(
 	if (use)
 		return refuse_use(guest, use, path, fate);
 	for (const struct storage_host *host = read_users(guest)->hosts; host; host = host->next) {
-		const struct disk_places *places = &host->places;
+		const char *name = host->places.host, *doubt = find_doubt(guest, host);
 
-		if (places->is_silent && guest_host_number(guest, places->host) >= 0)
-			return cli_error(0, "try again when it answers",
+		if (doubt && guest_host_number(guest, name) >= 0)
+			return cli_error(0,
+				host->places.is_silent ? "try again when it answers"
+						       : "repair that first, or move it away",
 				"'%s' does not report whether its guests use a disk of '%s': %s",
-				places->host, guest->name, places->failure);
-		if (places->failure)
+				name, guest->name, doubt);
+		if (doubt)
 			cli_report(guest->name,
 				"'%s' does not report whether its guests use the same disks: %s",
-				places->host, places->failure);
+				name, doubt);
 	}
 	return EXIT_OK;
 }

@@ -5,7 +5,7 @@
 #include "base/file.h"
 #include "cib/constraint_lookup.h"
 #include "cli/common.h"
-#include "cluster/activity.h"
+#include "cluster/activities/activity.h"
 #include "cluster/cib_draft.h"
 #include "cluster/cluster_tools.h"
 

@@ -8,7 +8,7 @@
 #include "cli/common.h"
 #include "cluster/allow_list.h"
 #include "guest/storage_users.h"
-#include "storage/backup_files.h"
+#include "storage/backups/backup_files.h"
 #include "storage/disk_openers.h"
 #include "storage/storage_access.h"
 
@@ -93,6 +93,10 @@ const struct overwrite_proof *overwrite_prove(const struct overwrite_request *re
 	why = find_user(request);
 	if (why)
 		return refuse(request, request->hint, why);
+	if (request->users->hosts->places.is_silent)
+		return refuse(request, "does a file system hang?",
+			arena_printf("it is unknown who uses it: %s",
+				request->users->hosts->places.failure));
 	*proof = (struct overwrite_proof){ arena_printf("%s", path), !request->may_be_open };
 	return proof;
 }

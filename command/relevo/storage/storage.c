@@ -285,8 +285,37 @@ const struct removal_proof *storage_prove_removal(
 	return proof;
 }
 
+/*
+ * No QEMU may have an image open when the first disk is deleted. The VM's own has until the plan
+ * has stopped it. The hosts test one after another, because each test is itself a lock.
+ */
+static void require_unlocked(struct plan *plan, const struct removal_proof *proof, bool has_locks)
+{
+	const struct guest *guest = proof->guest;
+
+	for (int i = 0; i < guest->count && !proof->keep; i++) {
+		struct words images = { 0 };
+		struct commands test;
+
+		for (const struct guest_disk *disk = guest->disk; disk < guest->disk + guest->disks;
+			disk++)
+			if ((!proof->only || disk == proof->only) &&
+				guest_owns_image(guest, i, disk))
+				words_add(&images, disk->path);
+		if (!images.count)
+			continue;
+		test = shell_command("relevo_check_unlocked %p", &images);
+		if (*guest->on)
+			plan_add_commands(plan, guest->hosts[i], test);
+		else
+			plan_add_check(plan, guest->hosts[i], "a disk is in use", test)
+				->needs_locks = has_locks;
+	}
+}
+
 void storage_plan_removal(struct plan *plan, const struct removal_proof *proof)
 {
+	require_unlocked(plan, proof, true);
 	for (int i = 0; storage_kinds[i]; i++)
 		if (storage_kinds[i]->mark_removal)
 			storage_kinds[i]->mark_removal(plan, proof->guest, proof->keep);
@@ -300,5 +329,7 @@ enum exit_code storage_remove_disk(struct disk_change *change, const struct remo
 	const struct storage_kind *kind = proof->only ? storage_of_disk(proof->only)
 						      : storage_of_leftover(proof->guest, name);
 
+	if (proof->only)
+		require_unlocked(change->early, proof, false);
 	return kind ? kind->remove_disk(change, name, ret_is_deleted) : EXIT_OK;
 }

@@ -59,7 +59,7 @@ static struct words list_tagged(
 
 	*ret_size = 0;
 	guest_each_volume (volume, group->facts) {
-		if (strcmp(volume->group, group->group->name) == 0 &&
+		if (group->group && strcmp(volume->group, group->group->name) == 0 &&
 			guest_has_tag(group->guest, volume, suffix)) {
 			words_add(&paths, volume->path);
 			*ret_size += volume->size;

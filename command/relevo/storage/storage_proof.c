@@ -173,7 +173,6 @@ static struct commands remove_files(const struct words *paths, const char *reply
 			arena_printf("%.*s", length, reply));
 		reply += length + (reply[length] == '\n');
 	}
-	shell_add(&commands, "relevo_check_unlocked %p", paths);
 	shell_add(&commands, "rm -f %p", paths);
 	return commands;
 }

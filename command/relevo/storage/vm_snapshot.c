@@ -23,7 +23,7 @@
 #include "storage/disk_copy.h"
 #include "storage/disk_openers.h"
 #include "storage/guest_users.h"
-#include "storage/replica_proof.h"
+#include "storage/remaining_replica.h"
 #include "storage/storage_proof.h"
 
 #define BACKUP_HINT "relevo backup and relevo restore work there"

@@ -106,6 +106,7 @@ relevo_check_unlocked() (
 		[ -f "$path" ] || continue
 		case $(qemu-io --read-only --image-opts "$options" -c quit 2>&1 3<"$path" </dev/null) in
 		*'Failed to get '*' lock'*) relevo_fail "QEMU has locked '$path' (stop the VM or program that uses it, on whichever host)" ;;
+		*'Failed to lock byte'*) relevo_fail "'$path' is locked, or its file system has no locks (does the NFS server's lock service run?)" ;;
 		esac
 	done
 )

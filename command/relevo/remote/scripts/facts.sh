@@ -81,7 +81,7 @@ relevo_host_facts() (
 	relevo_forget_lvm_hints
 	relevo_part volumes
 	! command -v lvs >/dev/null ||
-		lvs -o lv_path,vg_name,lv_size,lv_tags,origin,pool_lv,lv_uuid --noheadings --nosuffix --units b --separator '|'
+		lvs -o lv_path,vg_name,lv_size,lv_tags,origin,pool_lv,lv_uuid,lv_attr --noheadings --nosuffix --units b --separator '|'
 	relevo_group_facts
 	relevo_part addresses
 	relevo_addresses

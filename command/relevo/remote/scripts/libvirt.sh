@@ -128,7 +128,7 @@ relevo_check_secret() (
 # URI
 relevo_check_uefi() (
 	capabilities=$(virsh -c "$1" domcapabilities --machine q35 2>/dev/null) ||
-		relevo_unchecked 'libvirt does not list its firmware (virsh domcapabilities --machine q35)'
+		relevo_unchecked 'libvirt does not list its firmware (virsh domcapabilities --machine q35)' || exit
 	case $capabilities in
 	*'<value>efi</value>'*) ;;
 	*) relevo_fail 'libvirt finds no UEFI firmware (install the package ovmf)' ;;
@@ -265,8 +265,8 @@ relevo_image_layers() (
 	while [ -n "$path" ] && [ $((depth += 1)) -le 200 ]; do
 		printf '%s\n' "$path"
 		if [ "$format" = raw ] || [ ! -e "$path" ]; then break; fi
-		if ! info=$(qemu-img info -U "$path" 2>&1); then
-			[ ! -f "$path" ] || printf '!%s\n' "$info" | head -n 1
+		if ! info=$(timeout 20 qemu-img info -U "$path" 2>&1); then
+			[ ! -f "$path" ] || printf '!%s\n' "${info:-qemu-img info does not answer for $path}" | head -n 1
 			break
 		fi
 		case $info in *'data file: '* | *'backing file: '*) ;; *) break ;; esac

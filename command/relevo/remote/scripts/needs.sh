@@ -33,6 +33,21 @@ relevo_check_active_network() (
 		relevo_fail "libvirt's network '$2' is off (virsh net-start, and net-autostart)"
 )
 
+# URI NETWORK: for a VM whose agent starts its networks.
+relevo_check_defined_network() (
+	virsh -c "$1" net-uuid "$2" >/dev/null 2>&1 || relevo_fail "libvirt has no network '$2' (virsh net-define creates it)"
+)
+
+# NAME OPTION: the administrator's hook may create the interface when the VM starts.
+relevo_check_interface() (
+	[ ! -e "/sys/class/net/$1" ] || exit 0
+	for hook in /etc/libvirt/hooks/qemu /etc/libvirt/hooks/libxl /etc/libvirt/hooks/*.d/*; do
+		[ "${hook##*/}" = relevo ] || ! grep -qsFw -e "$1" "$hook" ||
+			relevo_unchecked "there is no interface '$1' now, but the hook $hook names it" || exit
+	done
+	relevo_fail "there is no interface '$1' (create it${2:+, or choose another with $2})"
+)
+
 # CHECK URI ARGUMENT...: a libvirt that does not answer proves nothing about its networks or secrets.
 relevo_ask_libvirt() (
 	reason=$("$@" 2>&1) && exit
@@ -61,7 +76,8 @@ relevo_check_need() (
 	locks) relevo_check_file_locks "$3" ;;
 	errors) relevo_check_file_errors "$3" ;;
 	migration) relevo_check_file_migration "$3" ;;
-	interface) [ -e "/sys/class/net/$3" ] || relevo_fail "there is no interface '$3' (create it${4:+, or choose another with $4})" ;;
+	interface) relevo_check_interface "$3" "${4-}" ;;
+	defined-network) relevo_ask_libvirt relevo_check_defined_network "$2" "$3" ;;
 	network)
 		remedy=${4:+$4 takes a bridge instead}
 		relevo_ask_libvirt relevo_check_active_network "$2" "$3" "${remedy:-virsh net-define creates it}"
@@ -71,8 +87,8 @@ relevo_check_need() (
 	program) relevo_check_program "$2" "$3" ;;
 	device) relevo_check_device_path "$3" "$2" ;;
 	switch) relevo_check_open_vswitch "$3" ;;
-	vlan) relevo_check_vlan "$2" "$3" ;;
-	label) relevo_check_security_model "$2" "$3" ;;
+	vlan) relevo_ask_libvirt relevo_check_vlan "$2" "$3" ;;
+	label) relevo_ask_libvirt relevo_check_security_model "$2" "$3" ;;
 	cpu) relevo_check_cpu_number "$3" "$2" ;;
 	pages) relevo_check_huge_pages ;;
 	grub) relevo_xen_check_grub "$3" ;;

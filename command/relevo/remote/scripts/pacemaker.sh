@@ -129,6 +129,7 @@ relevo_check_may_write() (
 	last=
 	for argument; do
 		case $argument in --query | --locate | --wait | --cleanup | --refresh | --get-parameter) exit 0 ;; esac
+		case $argument in //transient_attributes/*) exit 0 ;; esac
 		case "$last $argument" in '--scope status' | '--lifetime reboot') exit 0 ;; esac
 		last=$argument
 	done

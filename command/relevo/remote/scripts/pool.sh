@@ -163,7 +163,8 @@ relevo_admit_host() (
 			case $met in *"$newline$kind $word $rest$newline"*) continue ;; esac
 			check=relevo_check_need
 			[ "$kind" != activation ] || check=relevo_enable_shared_volumes
-			if said=$($check "$kind" "$word" "$rest" 2>&1 >/dev/null </dev/null); then
+			if said=$($check "$kind" "$word" "$rest" 2>&1 >/dev/null </dev/null) ||
+				[ "$?$kind" = 77uefi ]; then # the trial of the definition decides then
 				[ "$kind" = definition ] || met="$met$newline$kind $word $rest$newline"
 			else
 				reason=${said##*"$newline"}

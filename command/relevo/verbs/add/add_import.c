@@ -18,7 +18,7 @@
 #include "guest/xl_config.h"
 #include "libvirt/virt_xml.h"
 #include "remote/shell.h"
-#include "storage/backup_files.h"
+#include "storage/backups/backup_files.h"
 #include "verbs/add/add_context.h"
 #include "verbs/add/add_devices.h"
 #include "verbs/add/add_image.h"

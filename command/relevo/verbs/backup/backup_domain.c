@@ -6,7 +6,7 @@
 #include "base/helper.h"
 #include "cli/common.h"
 #include "guest/guest_identity.h"
-#include "storage/backup_files.h"
+#include "storage/backups/backup_files.h"
 
 enum exit_code backup_identify_domain(const char *uri, const char *guest,
 	const struct deadline *deadline, bool *ret_is_running, const char **ret_uuid)

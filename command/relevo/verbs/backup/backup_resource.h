@@ -4,7 +4,7 @@
 #define RELEVO_BACKUP_RESOURCE_H
 
 #include "cli/common.h"
-#include "storage/backup_manifest.h"
+#include "storage/backups/backup_manifest.h"
 
 /* --all names the resource in this variable, because an older release would refuse an option. */
 #define BACKUP_RESOURCE_VARIABLE "RELEVO_BACKUP_RESOURCE"

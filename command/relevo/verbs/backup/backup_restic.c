@@ -4,8 +4,8 @@
 
 #include "cli/common.h"
 #include "guest/image.h"
+#include "storage/backups/restic.h"
 #include "storage/disk_copy.h"
-#include "storage/restic.h"
 
 int backup_restic_begin(struct restic_backup *backup, const struct words *disks,
 	const struct words *sources, char why[REASON_MAX])

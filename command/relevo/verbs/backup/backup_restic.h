@@ -5,7 +5,7 @@
 
 #include "cli/common.h"
 #include "remote/stream_child.h"
-#include "storage/backup_stream.h"
+#include "storage/backups/backup_stream.h"
 
 struct restic_backup {
 	const char *guest, *uuid;

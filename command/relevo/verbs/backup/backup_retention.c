@@ -12,8 +12,8 @@
 #include "guest/firmware_file.h"
 #include "guest/image.h"
 #include "guest/storage_users.h"
-#include "storage/backup_files.h"
-#include "storage/backup_manifest.h"
+#include "storage/backups/backup_files.h"
+#include "storage/backups/backup_manifest.h"
 #include "storage/disk_openers.h"
 
 #define DIGITS       "[0-9][0-9]"
@@ -191,7 +191,7 @@ static const char *find_obstacle(struct retention *retention, const char *name, 
 		words_add(&paths, arena_printf("%s/%s", directory, entries.word[i]));
 	storage_users_locate(&retention->users, &paths);
 	for (int i = 0; i < paths.count; i++) {
-		const char *file = i ? entries.word[i - 1] : "";
+		const char *file = i ? paths.word[i] + strlen(directory) + 1 : "";
 		const char *user = find_user(
 			&retention->users, paths.word[i], words_contain(&files->images, file));
 
@@ -199,6 +199,14 @@ static const char *find_obstacle(struct retention *retention, const char *name, 
 			return arena_printf(
 				*file ? "%s uses its file '%s'" : "%s uses it%s", user, file);
 	}
+	if (read_users(retention)) /* the queries above may have failed */
+		return arena_printf(
+			"it is unknown whether a VM uses it: %s", read_users(retention));
+	for (const struct storage_host *host = retention->users.hosts->next; host;
+		host = host->next)
+		if (host->places.failure)
+			cli_report(name, "whether a stopped VM on '%s' uses it was not checked: %s",
+				host->places.host, host->places.failure);
 	return NULL;
 }
 

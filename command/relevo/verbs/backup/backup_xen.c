@@ -27,7 +27,7 @@
 #include "libvirt/virt_definition.h"
 #include "libvirt/virt_xml.h"
 #include "remote/volume_hold.h"
-#include "storage/backup_files.h"
+#include "storage/backups/backup_files.h"
 #include "storage/incomplete_disks.h"
 #include "storage/shared_group.h"
 #include "verbs/backup/backup_domain.h"

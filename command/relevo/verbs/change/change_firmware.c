@@ -8,6 +8,7 @@
 #include "cli/common.h"
 #include "guest/firmware_store.h"
 #include "guest/guest.h"
+#include "guest/guest_check.h"
 #include "guest/guest_firmware.h"
 #include "guest/guest_parts.h"
 #include "libvirt/virt_xml.h"

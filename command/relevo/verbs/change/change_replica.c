@@ -21,7 +21,7 @@
 #include "remote/shell.h"
 #include "storage/guest_reload.h"
 #include "storage/guest_users.h"
-#include "storage/replica_proof.h"
+#include "storage/remaining_replica.h"
 #include "storage/storage_proof.h"
 #include "verbs/change/change_replica_check.h"
 #include "verbs/change/change_replica_cib.h"

@@ -6,7 +6,7 @@
 #include "cli/common.h"
 #include "guest/guest.h"
 #include "remote/operation.h"
-#include "storage/replica_proof.h"
+#include "storage/remaining_replica.h"
 
 /* Indexes into the hosts of a move. All from MOVE_OLD on lose what they have of the VM. */
 enum { MOVE_KEPT, MOVE_TARGET, MOVE_OLD };

@@ -16,7 +16,7 @@
 #include "cli/subcommand.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/constraints.h"
-#include "cluster/fencing_time.h"
+#include "cluster/fencing/fencing_time.h"
 #include "cluster/node_status.h"
 #include "drbd/cib_nodes.h"
 #include "guest/host_list.h"

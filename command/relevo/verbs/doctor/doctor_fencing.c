@@ -9,7 +9,7 @@
 #include "cib/fence_levels.h"
 #include "cli/common.h"
 #include "cluster/constraints.h"
-#include "cluster/fencing_time.h"
+#include "cluster/fencing/fencing_time.h"
 #include "cluster/history.h"
 #include "cluster/node_status.h"
 #include "verbs/doctor/doctor_facts.h"

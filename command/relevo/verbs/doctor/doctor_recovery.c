@@ -5,7 +5,7 @@
 #include "base/value.h"
 #include "cib/constraint_lookup.h"
 #include "cli/common.h"
-#include "cluster/drain_state.h"
+#include "cluster/activities/drain_state.h"
 #include "remote/hold_ban.h"
 #include "verbs/doctor/doctor_findings.h"
 

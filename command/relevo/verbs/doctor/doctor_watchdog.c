@@ -10,10 +10,10 @@
 #include "cib/fence_devices.h"
 #include "cib/fence_levels.h"
 #include "cli/common.h"
-#include "cluster/cluster_timeouts.h"
-#include "cluster/fencing_time.h"
+#include "cluster/fencing/cluster_timeouts.h"
+#include "cluster/fencing/fencing_time.h"
+#include "cluster/fencing/watchdog_state.h"
 #include "cluster/quorum_settings.h"
-#include "cluster/watchdog_state.h"
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
 

@@ -4,7 +4,7 @@
 
 #include "cib/constraint_lookup.h"
 #include "cli/common.h"
-#include "cluster/drain_state.h"
+#include "cluster/activities/drain_state.h"
 
 #define BASE_MIN    100000
 #define BASE_MAX    (CIB_INFINITY - 2)

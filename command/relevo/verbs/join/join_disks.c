@@ -19,7 +19,7 @@
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "remote/volume.h"
-#include "storage/replica_proof.h"
+#include "storage/remaining_replica.h"
 #include "verbs/join/join_context.h"
 #include "verbs/join/join_hosts.h"
 

@@ -4,10 +4,10 @@
 
 #include "cli/common.h"
 #include "cli/xml_edit.h"
+#include "cluster/activities/drain_state.h"
 #include "cluster/cib_draft.h"
 #include "cluster/cib_effects.h"
 #include "cluster/constraints.h"
-#include "cluster/drain_state.h"
 #include "relocate/timed_constraints.h"
 
 void join_begin_future(struct join *join)

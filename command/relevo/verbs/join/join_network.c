@@ -7,9 +7,9 @@
 
 #include "cib/corosync_conf.h"
 #include "cli/common.h"
-#include "cluster/cluster_timeouts.h"
+#include "cluster/fencing/cluster_timeouts.h"
+#include "cluster/fencing/watchdog_state.h"
 #include "cluster/quorum_settings.h"
-#include "cluster/watchdog_state.h"
 #include "remote/plan.h"
 
 static enum network choose_network(const struct join *join)

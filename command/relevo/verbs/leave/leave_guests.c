@@ -5,11 +5,11 @@
 #include "balancing/served.h"
 #include "cli/common.h"
 #include "cli/xml_edit.h"
+#include "cluster/activities/drain_state.h"
 #include "cluster/allow_list.h"
 #include "cluster/capacity.h"
 #include "cluster/cib_draft.h"
 #include "cluster/constraints.h"
-#include "cluster/drain_state.h"
 #include "guest/host_list.h"
 #include "guest/host_vacancy.h"
 

@@ -14,7 +14,7 @@
 #include "remote/cib_steps.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
-#include "storage/replica_proof.h"
+#include "storage/remaining_replica.h"
 
 #define RECORD_VERSION "1 "
 #define BAN_PREFIX     "relevo-recover-"

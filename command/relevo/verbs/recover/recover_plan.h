@@ -6,7 +6,7 @@
 #include "cli/message.h"
 #include "cluster/cluster_state.h"
 #include "remote/plan.h"
-#include "storage/replica_proof.h"
+#include "storage/remaining_replica.h"
 #include "verbs/recover/recover_scope.h"
 #include "verbs/recover/recover_sides.h"
 

@@ -17,7 +17,7 @@
 #include "remote/operation.h"
 #include "remote/plan_run.h"
 #include "remote/volume_hold.h"
-#include "storage/restic.h"
+#include "storage/backups/restic.h"
 #include "storage/restore_place.h"
 #include "storage/saved_memory.h"
 #include "verbs/restore/restore_backup.h"

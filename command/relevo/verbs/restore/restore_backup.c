@@ -7,8 +7,8 @@
 #include "base/file.h"
 #include "cli/common.h"
 #include "guest/image.h"
-#include "storage/backup_manifest.h"
-#include "storage/restic.h"
+#include "storage/backups/backup_manifest.h"
+#include "storage/backups/restic.h"
 #include "storage/restore_place.h"
 #include "verbs/restore/restore_restic.h"
 

@@ -9,7 +9,7 @@
 #include "guest/hypervisor.h"
 #include "guest/storage_users.h"
 #include "relocate/disk_rewrite.h"
-#include "storage/backup_files.h"
+#include "storage/backups/backup_files.h"
 #include "storage/overwrite_proof.h"
 
 struct restore {

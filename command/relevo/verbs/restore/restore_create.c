@@ -17,8 +17,8 @@
 #include "guest/image.h"
 #include "guest/storage_users.h"
 #include "remote/disk_places.h"
-#include "storage/backup_files.h"
-#include "storage/backup_manifest.h"
+#include "storage/backups/backup_files.h"
+#include "storage/backups/backup_manifest.h"
 #include "storage/storage.h"
 
 struct create_options create_options;

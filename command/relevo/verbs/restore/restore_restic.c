@@ -5,10 +5,10 @@
 #include "base/state.h"
 #include "cli/common.h"
 #include "guest/image.h"
-#include "storage/backup_files.h"
-#include "storage/backup_stream.h"
+#include "storage/backups/backup_files.h"
+#include "storage/backups/backup_stream.h"
+#include "storage/backups/restic.h"
 #include "storage/disk_copy.h"
-#include "storage/restic.h"
 
 static struct {
 	const char *guest, *id, *directory;

@@ -9,7 +9,7 @@
 #include "cli/common.h"
 #include "guest/image.h"
 #include "guest/storage_users.h"
-#include "storage/backup_files.h"
+#include "storage/backups/backup_files.h"
 #include "storage/overwrite_proof.h"
 #include "storage/storage.h"
 #include "verbs/restore/restore_match.h"
@@ -385,7 +385,8 @@ void restore_report_targets(const struct restore *restore)
 		if (strcmp(disk->place, restore->requested.disks[i].place) != 0)
 			cli_report(guest->name, "disk %s goes to '%s', where the VM has it now",
 				disk->name, disk->place);
-		if (restore->users.hosts->places.failure && !is_present_disk(restore, disk))
+		if (restore->users.hosts->places.failure &&
+			(!is_present_disk(restore, disk) || !restore->present->failure))
 			cli_report(guest->name, "it is unknown who else uses '%s': %s", disk->place,
 				restore->users.hosts->places.failure);
 		if (is_unread(restore, disk))

@@ -16,8 +16,8 @@
 #include "remote/plan_cluster.h"
 #include "remote/plan_run.h"
 #include "remote/shell.h"
+#include "storage/remaining_replica.h"
 #include "storage/replica_hosts.h"
-#include "storage/replica_proof.h"
 
 /* The repair of one resource. */
 struct repair {
@@ -298,7 +298,7 @@ enum exit_code verify_overwrite(const struct verify *verify, const char *name)
 
 		if (!verify->is_chosen[i])
 			continue;
-		if (describe_repair(repair, verify, i, node) != EXIT_OK)
+		if (describe_repair(repair, verify, i, node) != EXIT_OK || !repair->hosts)
 			return EXIT_REFUSED;
 		repair->proof = prove_repair(&printed, repair, false);
 		if (!repair->proof)

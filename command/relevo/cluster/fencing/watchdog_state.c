@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* watchdog_state: reads the state of watchdog fencing from the CIB. */
-#include "cluster/watchdog_state.h"
+#include "cluster/fencing/watchdog_state.h"
 
 #include "base/value.h"
 #include "cib/corosync_conf.h"
 #include "cib/fence_devices.h"
 #include "cib/fence_levels.h"
 #include "cli/common.h"
-#include "cluster/cluster_timeouts.h"
+#include "cluster/fencing/cluster_timeouts.h"
 #include "fencing/sbd_config.h"
 
 long watchdog_pending(const xmlNode *cib)

@@ -7,8 +7,8 @@
 #define RELEVO_RELOCATION_STATE_H
 
 #include "cli/common.h"
-#include "cluster/operation_state.h"
-#include "cluster/relocation_marker.h"
+#include "cluster/activities/operation_state.h"
+#include "cluster/activities/relocation_marker.h"
 
 #define TIMED_PREFIX "relevo-drill-" /* of the ids */
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* activity: turns records, bans, relocation constraints and node attributes into one list. */
-#include "cluster/activity.h"
+#include "cluster/activities/activity.h"
 
 #include "cib/constraint_lookup.h"
 #include "cli/common.h"
 #include "cli/quote.h"
-#include "cluster/drain_state.h"
-#include "cluster/relocation_state.h"
+#include "cluster/activities/drain_state.h"
+#include "cluster/activities/relocation_state.h"
 
 static struct activity *add_activity(struct activity **list, enum activity_kind kind)
 {

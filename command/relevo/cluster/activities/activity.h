@@ -8,8 +8,8 @@
 #define RELEVO_ACTIVITY_H
 
 #include "cli/common.h"
-#include "cluster/operation_state.h"
-#include "cluster/relocation_marker.h"
+#include "cluster/activities/operation_state.h"
+#include "cluster/activities/relocation_marker.h"
 
 /* The list has the records first, and then the other kinds in this order. */
 enum activity_kind {

@@ -9,8 +9,8 @@
  * 3. Before a resync, the kept replica is read to its end. A read error in the resync would detach
  *    the source, and leave no usable replica.
  */
-#ifndef RELEVO_REPLICA_PROOF_H
-#define RELEVO_REPLICA_PROOF_H
+#ifndef RELEVO_REMAINING_REPLICA_H
+#define RELEVO_REMAINING_REPLICA_H
 
 #include "cli/common.h"
 #include "guest/guest.h"

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* conflicts: compares the intent with each activity, by the first rule that fits both. */
-#include "cluster/conflicts.h"
+#include "cluster/activities/conflicts.h"
 
 #include "cli/common.h"
-#include "cluster/activity.h"
+#include "cluster/activities/activity.h"
 
 /* Which activities of a kind a rule is about. */
 enum scope {

@@ -3,7 +3,7 @@
  * backup_stream: tar(1) cannot archive a pipe, so the headers are written here. Sizes have GNU
  * tar's binary form, because the octal one ends at 8 GiB.
  */
-#include "storage/backup_stream.h"
+#include "storage/backups/backup_stream.h"
 
 #include <glob.h>
 #include <jansson.h>

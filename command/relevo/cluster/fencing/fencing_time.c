@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* fencing_time: adds Corosync's detection of a failure to the time that the fencing takes. */
-#include "cluster/fencing_time.h"
+#include "cluster/fencing/fencing_time.h"
 
 #include "cib/corosync_conf.h"
 #include "cib/fence_forecast.h"
 #include "cli/common.h"
-#include "cluster/cluster_timeouts.h"
+#include "cluster/fencing/cluster_timeouts.h"
 #include "cluster/quorum_settings.h"
 
 struct fencing_context fencing_context_make(const char *conf, long watchdog_s, long pill_s)

@@ -3,7 +3,7 @@
  * operation_state: a record is "1 NAME=VALUE ...", with percent-encoded values. A list repeats its
  * name, and unknown names are ignored.
  */
-#include "cluster/operation_state.h"
+#include "cluster/activities/operation_state.h"
 
 #include <ctype.h>
 #include <signal.h>
@@ -109,7 +109,7 @@ static bool parse_fields(const char *fields, struct operation_record *record)
 		abort();
 	record->storage = record->command.word = words;
 	record->notes.word = words + most;
-	rest = memcpy(words + 2 * most, fields, strlen(fields));
+	rest = memcpy(words + 2 * most, fields, strlen(fields) + 1);
 	while ((value = strsep(&rest, " "))) {
 		const char *name = strsep(&value, "=");
 

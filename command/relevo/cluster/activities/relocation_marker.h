@@ -9,7 +9,8 @@
 
 #include "cli/common.h"
 
-/* The key of the lease (cluster/operation_state.h) that the command renews while it runs. */
+/* The key of the lease (cluster/activities/operation_state.h) that the command renews while it
+ * runs. */
 #define RELOCATION_LEASE "relocation"
 
 enum relocation_kind { RELOCATION_MOVE, RELOCATION_DRAIN, RELOCATION_FAILBACK, RELOCATION_DRILL };

@@ -4,7 +4,7 @@
 #define RELEVO_WATCHDOG_STATE_H
 
 #include "cli/common.h"
-#include "cluster/cluster_timeouts.h"
+#include "cluster/fencing/cluster_timeouts.h"
 
 /* The cluster property with the last value of relevo join --network. */
 #define NETWORK_PROPERTY "relevo-network"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* pill_time: has fence_pill print the headers of the disks, because a disk can hang. */
-#include "cluster/pill_time.h"
+#include "cluster/fencing/pill_time.h"
 
 #include "base/child.h"
 #include "cib/fence_devices.h"

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* replica_proof: UpToDate only says that a replica has received all writes, not that it is intact.
+/* remaining_replica: UpToDate only says that a replica has received all writes, not that it is
+ * intact.
  */
-#include "storage/replica_proof.h"
+#include "storage/remaining_replica.h"
 
 #include "base/value.h"
 #include "cli/common.h"
@@ -177,7 +178,8 @@ static enum exit_code check_record(const struct replica_request *request, const 
 
 	if (!is_unreadable && (!differs || is_repair))
 		return EXIT_OK;
-	if (!can_verify && !is_repair) {
+	/* A recovery discards nothing of a resource that is connected. */
+	if ((!can_verify && !is_repair) || request->purpose == REPLICA_RECOVER) {
 		cli_report(request->subject,
 			"warning: the data of '%s' on '%s' may be damaged: the last verification %s",
 			resource, host, finding);
@@ -223,6 +225,7 @@ static const char *find_snapshot_owner(const struct host_volume *volume)
 	return arena_printf("%.*s", (int)strcspn(tag, ","), tag);
 }
 
+/* Those that LVM has invalidated do not count. */
 static int count_snapshot_volumes(const struct host_facts *facts, const char *uuid)
 {
 	int count = 0;
@@ -230,7 +233,7 @@ static int count_snapshot_volumes(const struct host_facts *facts, const char *uu
 	guest_each_volume (volume, facts) {
 		const char *owner = find_snapshot_owner(volume);
 
-		count += owner && strcmp(owner, uuid) == 0;
+		count += owner && strcmp(owner, uuid) == 0 && !volume->is_invalid;
 	}
 	return count;
 }

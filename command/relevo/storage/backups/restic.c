@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* restic: only the reading of a whole backup takes a lock, which keeps a prune out. */
-#include "storage/restic.h"
+#include "storage/backups/restic.h"
 
 #include <fcntl.h>
 #include <jansson.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* drain_state: finds and removes the constraints of a drained node in the CIB. */
-#include "cluster/drain_state.h"
+#include "cluster/activities/drain_state.h"
 
 #include "cli/common.h"
 #include "cluster/cluster_tools.h"

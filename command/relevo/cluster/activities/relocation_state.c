@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* relocation_state: reads the marker, or infers a relocation from its constraints. */
-#include "cluster/relocation_state.h"
+#include "cluster/activities/relocation_state.h"
 
 #include <sys/utsname.h>
 
 #include "base/process.h"
 #include "cli/common.h"
 #include "cli/subcommand.h"
+#include "cluster/activities/drain_state.h"
+#include "cluster/activities/operation_state.h"
 #include "cluster/cluster_tools.h"
-#include "cluster/drain_state.h"
 #include "cluster/history.h"
-#include "cluster/operation_state.h"
 
 /* The query of a lease gets this fraction of --timeout, because a report can need several. */
 #define TIMEOUT_DIVISOR 10

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* cluster_timeouts: each relation comes from the source of the program that depends on it. */
-#include "cluster/cluster_timeouts.h"
+#include "cluster/fencing/cluster_timeouts.h"
 
 #include "cib/corosync_conf.h"
 #include "cib/quorum_guard.h"

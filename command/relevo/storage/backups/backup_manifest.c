@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* backup_manifest: version 1 has the same other files as a backup without a version. */
-#include "storage/backup_manifest.h"
+#include "storage/backups/backup_manifest.h"
 
 #include <jansson.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* backup_files: the names are those that the helper `backup` and `relevo backup` write. */
-#include "storage/backup_files.h"
+#include "storage/backups/backup_files.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -14,7 +14,7 @@
 #include "guest/image.h"
 #include "guest/vm_definition.h"
 #include "libvirt/virt_xml.h"
-#include "storage/backup_manifest.h"
+#include "storage/backups/backup_manifest.h"
 
 #define DIGITS ((size_t)2 * SHA256_DIGEST_SIZE)
 

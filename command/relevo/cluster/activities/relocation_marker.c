@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* relocation_marker: stores each field as an <expression> of a rule that is never evaluated. */
-#include "cluster/relocation_marker.h"
+#include "cluster/activities/relocation_marker.h"
 
 #include <sys/utsname.h>
 
@@ -8,8 +8,8 @@
 #include "base/value.h"
 #include "cli/common.h"
 #include "cli/xml_edit.h"
+#include "cluster/activities/drain_state.h"
 #include "cluster/cluster_tools.h"
-#include "cluster/drain_state.h"
 
 #define FORMAT "1"
 
