@@ -65,7 +65,7 @@ is_stopping() {
 
 # Kills the command as soon as it has written the role.
 interrupt() { # ARGUMENT...
-	printf '%s\n' '#!/bin/sh' '/usr/sbin/cibadmin "$@" || exit' 'case $* in *--modify*target-role*) kill -KILL $PPID ;; esac' >"$STATE/cibadmin"
+	printf '%s\n' '#!/bin/sh' "$(call_and_keep_input /usr/sbin/cibadmin)" 'case $* in *--modify*target-role*) kill -KILL $PPID ;; esac' >"$STATE/cibadmin"
 	run -137 lab run c sh -c 'install -D /run/lab/cibadmin /run/interrupt/cibadmin; PATH=/run/interrupt:$PATH relevo "$@"; exit' \
 		sh "$@" --yes --timeout=60s </dev/null
 }

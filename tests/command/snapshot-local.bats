@@ -21,7 +21,7 @@ runs_with() { # TEXT
 
 # Runs a shell command after each matching call of a tool.
 after_call() { # TOOL PATTERN COMMAND
-	printf '#!/bin/sh\n%s "$@" || exit\ncase $* in %s) %s ;; esac\n' "$(command -v "$1")" "$2" "$3" >"/run/bin/$1"
+	printf '#!/bin/sh\n%s\ncase $* in %s) %s ;; esac\n' "$(call_and_keep_input "$(command -v "$1")")" "$2" "$3" >"/run/bin/$1"
 	chmod +x "/run/bin/$1"
 }
 
@@ -56,7 +56,7 @@ setup() {
 @test "the snapshot holds a change of every block, and stays until an interrupted rollback is repeated" {
 	do_it snapshot mail.2
 	yes new | dd of=/dev/vg/mail.2 bs=1M count=8 iflag=fullblock conv=fsync
-	after_call cibadmin '*--modify*' "! cibadmin --query | grep -q relevo-incomplete || kill -KILL \$PPID"
+	after_call cibadmin '*--modify*relevo-incomplete*' "kill -KILL \$PPID"
 	run -137 do_it rollback mail.2
 	rm bin/cibadmin
 	until_true 30 is_released
@@ -280,12 +280,10 @@ setup() {
 	id=$(virsh domid mail.2)
 	run -2 do_it restore damaged --replace
 	[ "$(virsh domid mail.2)" = "$id" ]
-	for point in 'lvcreate *' 'cibadmin *--xml-pipe*' 'cibadmin *--modify*' 'qemu-img *-W*'; do
+	for point in 'lvcreate *' 'cibadmin *--xml-pipe*primitive*' 'cibadmin *--modify*relevo-incomplete*' 'qemu-img *-W*'; do
 		stop_at_once mail.2
 		do_it remove mail.2
-		when=true
-		[[ $point != *--modify* ]] || when='cibadmin --query | grep -q relevo-incomplete'
-		after_call "${point% *}" "${point#* }" "if $when; then rm /run/bin/*; kill -KILL \$(pgrep -x relevo | head -n 2); fi"
+		after_call "${point% *}" "${point#* }" "rm /run/bin/*; kill -KILL \$(pgrep -x relevo | head -n 2)"
 		run -137 do_it restore "$backup"
 		run -1 relevo status --timeout=60s
 		[[ $output == *"relevo restore has not finished"* ]] || fail "$output"

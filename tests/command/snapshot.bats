@@ -36,7 +36,7 @@ write_noise() {
 # Runs a rollback on $host, and holds it after a tool has run with matching arguments.
 hold_after() { # TOOL PATTERN
 	on "$host" "mkdir -p /run/held; rm -f /run/held/*
-		printf '%s\n' '#!/bin/sh' \"\$(command -v $1)\"' \"\$@\" || exit' \
+		printf '%s\n' '#!/bin/sh' $(printf %q "$(call_and_keep_input "$(command -v "$1")")") \
 			'case \$* in $2) touch /run/held/now; exec sleep 600 ;; esac' >/run/held/$1
 		chmod +x /run/held/$1
 		PATH=/run/held:\$PATH setsid relevo rollback $VM $YES >/var/log/rollback 2>&1 &"

@@ -171,6 +171,7 @@ is_name() { # NAME KNOWN
 	CONFIG_* | *_t | NetworkManager-config-server | linux-image-amd64) ;; # of what no test host has
 	CI) grep -qF "export $1=" .ci/run ;;
 	LAB_EVIDENCE) grep -qF "$1" tests/lab/evidence.py ;;
+	no_path_retry) ;; # of multipath-tools
 	efidisk0 | tpmstate0) ;; # of Proxmox
 	g5-disk2 | g5-firmware) grep -qF "VM-${1#g5-}" tests/command/firmware.bats ;;
 	g1-vdb) grep -qF "g5-vdb" tests/command/relevo-change-cut.bats ;;

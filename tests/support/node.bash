@@ -175,3 +175,9 @@ fence_twice() { # FIRST SECOND
 	chmod 755 "$BATS_TEST_TMPDIR/bin/stonith_admin"
 	PATH=$BATS_TEST_TMPDIR/bin:$PATH
 }
+
+# Prints a line for a stand-in that runs the real tool, and then has the XML of its input in $* too.
+call_and_keep_input() { # TOOL
+	# shellcheck disable=SC2016 # for the stand-in
+	printf 'case $* in *--xml-pipe*) xml=$(cat); printf %%s "$xml" | %s "$@" || exit; set -- "$@" "$xml" ;; *) %s "$@" || exit ;; esac\n' "$1" "$1"
+}

@@ -262,13 +262,6 @@ static enum exit_code query_hosts(struct guest *guest, bool is_new)
 	query = facts_command(guest);
 	if (code == EXIT_OK)
 		code = guest_ask_hosts(guest, query, guest->reply);
-	if (code == EXIT_OK && guest_host_number(guest, guest->on) >= 0 &&
-		!guest_running_xml(guest))
-		return cli_error(0,
-			guest_hypervisor(guest) == &hypervisor_xen
-				? "is it overloaded or stopped, or has xl started the guest?"
-				: "is it overloaded, or stopped?",
-			"libvirt on '%s' does not report on '%s'", guest->on, guest->name);
 	guest->queried = guest->count;
 	if (code == EXIT_OK && !is_new && !guest_has_private_disks(guest))
 		query_other_hosts(guest, query);

@@ -89,7 +89,7 @@ const char *vm_image_format(const char *format)
 
 xmlNode *vm_next_source(const xmlNode *source)
 {
-	return xml_next(source, "source");
+	return source ? xml_next(source, "source") : NULL;
 }
 
 struct vm_reference vm_find_disk(const xmlNode *domain, const char *target, const char *path)

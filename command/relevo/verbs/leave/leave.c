@@ -256,7 +256,6 @@ static enum exit_code check_services(struct leave *leave, const struct deadline 
 		if (*service->home)
 			leave->active_site = service->home;
 	}
-	free(services.each);
 	xmlFreeDoc(reply);
 	return EXIT_OK;
 }
