@@ -160,6 +160,11 @@ record_verification() { # RESULT
 	CIB_file=cib.xml /usr/sbin/crm_resource --quiet --resource m1.p --meta --set-parameter relevo-last-verify --parameter-value "1 1700000000 $1"
 }
 
+hold_lock() { # FILE
+	sh -c 'echo $$ >holder.new; flock 9; mv holder.new holder; exec sleep 600' 9>"$1" 3>&- &
+	until_true 10 test -e holder
+}
+
 # Brings a hazard about, and sets CAUSE to a pattern for the refusal.
 add_hazard() { # HAZARD
 	CAUSE="*'db'*"
@@ -212,11 +217,11 @@ add_hazard() { # HAZARD
 		;;
 	uuid) domain db "$(drive "$DISK" vda)" "<uuid>$UUID</uuid>" >kvm-02/libvirt/qemu/db.xml ;;
 	busy)
-		sh -c 'echo $$ >holder.new; flock 9; mv holder.new holder; exec sleep 600' 9>/run/relevo/plan-vm_web@kvm-01 3>&- &
-		until_true 10 test -e holder
+		hold_lock /run/relevo/plan-vm_web@kvm-01
 		CAUSE='*another*'
 		;;
 	remote)
+		hold_lock kvm-02/run/plan-vm_web@kvm-02
 		CIB_file=cib.xml /usr/sbin/crm_attribute --set-name relevo-unfinished-vm.vm_web.restore --name relevo-unfinished-vm.vm_web.restore \
 			--update '1 time=1 host=kvm-02 directory=/ subject=vm_web word=restore note=marks'
 		stand_in attrd_updater 'echo " value=\"1 $(date +%s) 1\""'
