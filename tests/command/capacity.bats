@@ -264,7 +264,7 @@ load ../support/simulated-cluster.bash
 	[ "$(places web)" = a ]
 	settle --node-down c
 	run -2 relevo drain a "${OPTIONS[@]}"
-	has "node 'c' is missing"
+	has "node 'c' is not in the cluster"
 }
 
 @test "doctor finds a missing capacity, replicas at one site, and a VM without an allow list" {

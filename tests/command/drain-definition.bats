@@ -296,3 +296,19 @@ for one in json.load(sys.stdin)["findings"]:
 	settle
 	[ "$(crm_resource --quiet --locate --resource web)" = a ]
 }
+
+@test "a drill also bans a VM that is still stopping on such a host at Ctrl-C" {
+	local drill
+	stand_in stonith_admin ''
+	set_parameter allow-migrate false --meta
+	echo '<domain/>' | tee b/web.xml >/etc/relevo/web.xml
+	env --default-signal=INT relevo drill move web --folder="$PWD/drills" --yes --timeout=60s --limit=10s >said 2>&1 3>&- &
+	drill=$!
+	until_true 30 grep -q relevo-drill-home cib.xml
+	rm /etc/relevo/web.xml
+	kill -INT $drill
+	until_true 30 eval 'grep -q cli-ban-web-on-a cib.xml && grep -q "</cib>" cib.xml && ! grep -q relevo-drill cib.xml'
+	settle
+	wait $drill || [ $? = 1 ]
+	[ "$(crm_resource --quiet --locate --resource web)" = b ]
+}

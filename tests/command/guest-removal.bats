@@ -230,3 +230,12 @@ steps() { # PATTERN
 	plan change shop disk=+1G
 	grep -qE '<serial>relevo-[0-9a-f]{12}</serial>' plan
 }
+
+@test "the only VM that a drain has moved is not removed while the drain binds others" {
+	shop "$(drive "$WORK/shared/shop.raw" vda)"
+	cibadmin --create --scope constraints --xml-text "<rsc_location id='relevo-drain-home-shop' rsc='shop' node='kvm-02' score='0'/>"
+	plan remove shop
+	cibadmin --create --scope resources --xml-text "<primitive id='other' class='ocf' provider='pacemaker' type='Dummy'/>"
+	cibadmin --create --scope constraints --xml-text "<rsc_location id='relevo-drain-away-other' rsc='other' node='kvm-01' score='100001'/>"
+	refused "relevo drain kvm-02 --end" remove shop
+}

@@ -74,8 +74,8 @@ bool failback_check_homes(struct relocation *relocation)
 		const struct service_move *service = &services->each[i];
 		const char *place = move_current_place(service);
 
-		/* A VM that is still on its way will arrive on its target. */
-		if (!*place || strchr(place, ' '))
+		/* After Ctrl-C, a VM may still be stopping on its former host, or be on its way. */
+		if (!*place || strchr(place, ' ') || move_is_home(service))
 			place = service->to;
 		if (move_leaves(service) && *place && strcmp(place, service->home) != 0 &&
 			!service->is_kept_stopped && is_up(relocation, service->home))

@@ -11,6 +11,7 @@
 #include "cli/common.h"
 #include "cli/format.h"
 #include "cli/subcommand.h"
+#include "cluster/activities/drain_state.h"
 #include "guest/drbd/drbd_edit.h"
 #include "guest/guest.h"
 #include "guest/guest_firmware.h"
@@ -490,6 +491,33 @@ static void describe_plan(const struct guest *guest)
 			guest_hypervisor(guest) == &hypervisor_xen ? " or xl create" : "");
 }
 
+static bool is_own_resource(const struct guest *guest, const char *id)
+{
+	for (int i = 0; i <= guest->mirrors; i++)
+		if (xml_is(find_resource(guest, i), "id", id))
+			return true;
+	return false;
+}
+
+/* A drain is known by the constraints of the services that have left. Its others would stay
+ * forever. */
+static enum exit_code check_drain(const struct guest *guest)
+{
+	const xmlNode *first = drain_next_constraint(guest->cib, NULL), *each;
+
+	for (each = first; each; each = drain_next_constraint(guest->cib, each))
+		if (!is_own_resource(guest, xml_get(each, "rsc")))
+			return EXIT_OK;
+	while (first && (each = next_location(guest->cib, DRAIN_PREFIX, each)))
+		if (!is_own_resource(guest, xml_get(each, "rsc")))
+			return cli_error(0,
+				arena_printf(
+					"first run relevo drain %s --end", xml_get(first, "node")),
+				"'%s' stays: it is the only service that the drain of '%s' has moved",
+				guest->name, xml_get(first, "node"));
+	return EXIT_OK;
+}
+
 enum exit_code remove_plan(struct plan *plan, const struct guest *guest)
 {
 	enum exit_code code = check_definition(guest);
@@ -497,6 +525,8 @@ enum exit_code remove_plan(struct plan *plan, const struct guest *guest)
 
 	if (code == EXIT_OK)
 		code = check_removal(guest);
+	if (code == EXIT_OK)
+		code = check_drain(guest);
 	if (code != EXIT_OK)
 		return code;
 	proof = storage_prove_removal(plan, guest, NULL, options.keep);

@@ -422,18 +422,6 @@ static enum exit_code execute_plan(struct change *change, char *const summaries[
 	return code;
 }
 
-/* A running VM that libvirt does not show would be changed as a stopped one, without a hot-plug. */
-static enum exit_code check_running_state(const struct guest *guest)
-{
-	if (guest_host_number(guest, guest->on) < 0 || guest_running_xml(guest))
-		return EXIT_OK;
-	return cli_error(0,
-		guest_hypervisor(guest) == &hypervisor_xen
-			? "is it overloaded or stopped, or has xl started the guest?"
-			: "is it overloaded or stopped, or has the domain another name?",
-		"libvirt on '%s' does not report on '%s'", guest->on, guest->name);
-}
-
 static enum exit_code change_guest(char *const operands[], const struct deadline *deadline)
 {
 	static struct change change;
@@ -456,8 +444,6 @@ static enum exit_code change_guest(char *const operands[], const struct deadline
 	code = guest_read(&change.guest, operands[0], deadline);
 	if (code == EXIT_OK && requests[0].kind != CHANGE_REPLICA)
 		code = drbd_check_not_moving(&change.guest);
-	if (code == EXIT_OK && requests[0].kind != CHANGE_REPLICA)
-		code = check_running_state(&change.guest);
 	change.plan = (struct plan){
 		.subject = change.guest.id,
 		.self = change.guest.self,

@@ -400,6 +400,11 @@ static enum exit_code remove_disk(struct change *change, const struct change_req
 		return cli_error(0,
 			"the disk must be on DRBD, on a shared volume or in a file, and not be the first",
 			"'%s' has no disk '%s' that relevo removes", guest->name, request->disk);
+	/* The disk would be deleted as that of a stopped VM, without being unplugged. */
+	if (guest_host_number(guest, guest->on) >= 0 && !running)
+		return cli_error(0,
+			"is it overloaded or stopped, has xl started the VM, or has the domain another name?",
+			"libvirt on '%s' does not report on '%s'", guest->on, guest->name);
 	proof = storage_prove_removal(NULL, guest, disk, false);
 	if (!proof)
 		return EXIT_REFUSED;
