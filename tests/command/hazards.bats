@@ -21,7 +21,7 @@ TABLE=(
 	'drbd  RRRRRRRR...RRRRRRRR remove web --keep-disk'
 	'drbd  RRRRRRRR...GGRRRRRR change web vdb=-'
 	'drbd  RRRRRRRR...RRRRRRRR change web replica=kvm-03'
-	'drbd  GGGGGGGG...RRRGRRGG change web vdb@new'
+	'drbd  GGGGGGGG...RRGGRRGG change web vdb@new'
 	'drbd  RRRRRRRR...RRRRRRRR snapshot web'
 	'drbd  RRRRRRRR...RRRRRRRR rollback web'
 )
@@ -162,6 +162,7 @@ record_verification() { # RESULT
 
 hold_lock() { # FILE
 	sh -c 'echo $$ >holder.new; flock 9; mv holder.new holder; exec sleep 600' 9>"$1" 3>&- &
+	disown
 	until_true 10 test -e holder
 }
 
@@ -252,7 +253,11 @@ try() { # ROW COLUMN
 	verdict=${cells:$2:1}
 	[ "$verdict" != . ] || return 0
 	make_hosts
-	if [ "${words[0]}" = rollback ]; then on_drbd with-snapshot; else "on_$storage"; fi
+	case $storage:${words[*]} in
+	drbd:rollback*) on_drbd with-snapshot ;;
+	drbd:*vdb=-) on_drbd && rm running.xml && sed -i 's|<lrm id.*</lrm>||' cib.xml ;;
+	*) "on_$storage" ;;
+	esac
 	add_hazard "${HAZARDS[$2]}"
 	before=$(state)
 	[ "$verdict" = G ] || words+=(--yes)
@@ -282,7 +287,7 @@ try() { # ROW COLUMN
 
 @test "each row is refused for one hazard, and each hazard for one row" {
 	local cell
-	for cell in 4,0 5,1 3,2 12,2 2,3 1,4 6,5 0,6 0,7 3,8 3,9 4,10 9,11 10,12 7,13 8,14 0,15 11,16 0,17 2,18 0,8; do
+	for cell in 4,0 5,1 3,2 12,2 2,3 1,4 6,5 0,6 0,7 3,8 3,9 4,10 9,11 10,12 7,13 8,14 0,15 11,16 0,17 2,18 0,8 0,9; do
 		try "${cell%,*}" "${cell#*,}"
 	done >wrong
 	[ ! -s wrong ] || fail "$(<wrong)"

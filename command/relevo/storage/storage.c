@@ -19,6 +19,7 @@
 #include "remote/volume.h"
 #include "storage/drbd_disks.h"
 #include "storage/guest_users.h"
+#include "storage/storage_access.h"
 #include "storage/storage_directory.h"
 #include "storage/storage_drbd.h"
 #include "storage/storage_lvm.h"
@@ -267,6 +268,28 @@ static enum exit_code check_snapshots(const struct guest *guest, bool keep, int 
 	return EXIT_OK;
 }
 
+/* Without the shared mount, this host would delete another file of that name, or report one as
+ * deleted that stays. */
+static enum exit_code check_access(const struct guest *guest, const struct guest_disk *only)
+{
+	int self = guest_host_number(guest, guest->self);
+
+	for (int i = 0; i < guest->disks && guest->primitive && self >= 0; i++) {
+		const struct guest_disk *disk = &guest->disk[i];
+		const char *why;
+
+		if ((only && disk != only) || disk->read_only ||
+			!guest_owns_image(guest, self, disk))
+			continue;
+		why = storage_access_check_writer(guest->primitive, guest->self, disk->path);
+		if (why)
+			return cli_error(0, NULL, "cannot delete disk '%s' of '%s'%s: %s",
+				disk->name, guest->name,
+				only ? "" : ", which --keep-disk would leave alone", why);
+	}
+	return EXIT_OK;
+}
+
 const struct removal_proof *storage_prove_removal(
 	struct plan *plan, const struct guest *guest, const struct guest_disk *only, bool keep)
 {
@@ -276,6 +299,8 @@ const struct removal_proof *storage_prove_removal(
 	for (int i = 0; plan && i < guest->count; i++)
 		if (check_snapshots(guest, keep, i) != EXIT_OK)
 			return NULL;
+	if (!keep && check_access(guest, only) != EXIT_OK)
+		return NULL;
 	if (guest_check_disk_users(guest, only, keep ? DISKS_KEPT : DISKS_DELETED) != EXIT_OK)
 		return NULL;
 	for (int i = 0; plan && storage_kinds[i]; i++)

@@ -57,7 +57,7 @@ enum exit_code replica_check_guest(const struct guest *guest)
 	user = guest_find_disk_user(guest, NULL);
 	if (user)
 		return cli_error(0, BY_HAND, "'%s' also uses a disk of '%s'", user, guest->name);
-	return EXIT_OK;
+	return guest_check_disk_users(guest, NULL, DISKS_OVERWRITTEN);
 }
 
 /* The file is copied to the target and deleted on the old host, both as a whole. */
