@@ -255,7 +255,11 @@ try() { # ROW COLUMN
 	make_hosts
 	case $storage:${words[*]} in
 	drbd:rollback*) on_drbd with-snapshot ;;
-	drbd:*vdb=-) on_drbd && rm running.xml && sed -i 's|<lrm id.*</lrm>||' cib.xml ;;
+	drbd:*vdb=-)
+		on_drbd
+		rm running.xml
+		sed -i 's|<lrm id.*</lrm>||' cib.xml
+		;;
 	*) "on_$storage" ;;
 	esac
 	add_hazard "${HAZARDS[$2]}"

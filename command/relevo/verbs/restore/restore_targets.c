@@ -386,7 +386,8 @@ void restore_report_targets(const struct restore *restore)
 			cli_report(guest->name, "disk %s goes to '%s', where the VM has it now",
 				disk->name, disk->place);
 		if (restore->users.hosts->places.failure &&
-			(!is_present_disk(restore, disk) || !restore->present->failure))
+			!(restore->present && restore->present->failure &&
+				is_present_disk(restore, disk)))
 			cli_report(guest->name, "it is unknown who else uses '%s': %s", disk->place,
 				restore->users.hosts->places.failure);
 		if (is_unread(restore, disk))
