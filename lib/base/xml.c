@@ -115,7 +115,7 @@ bool xml_is(const xmlNode *node, const char *name, const char *value)
 	return *value && strcmp(xml_get(node, name), value) == 0;
 }
 
-static bool has_attributes_of(const xmlNode *node, const xmlNode *model)
+bool xml_has_attributes_of(const xmlNode *node, const xmlNode *model)
 {
 	for (const xmlAttr *each = model->properties; each; each = each->next) {
 		const char *name = (const char *)each->name;
@@ -128,8 +128,8 @@ static bool has_attributes_of(const xmlNode *node, const xmlNode *model)
 
 bool xml_same(const xmlNode *one, const xmlNode *other)
 {
-	if (!one || !xml_named(other, (const char *)one->name) || !has_attributes_of(one, other) ||
-		!has_attributes_of(other, one))
+	if (!one || !xml_named(other, (const char *)one->name) ||
+		!xml_has_attributes_of(one, other) || !xml_has_attributes_of(other, one))
 		return false;
 	one = xml_child(one, NULL);
 	other = xml_child(other, NULL);

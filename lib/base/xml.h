@@ -37,6 +37,9 @@ const char *xml_get(const xmlNode *node, const char *name);
 /* True if an attribute has this value; never for "". */
 bool xml_is(const xmlNode *node, const char *name, const char *value);
 
+/* True if `node` has each attribute of `model`, with the same value. */
+bool xml_has_attributes_of(const xmlNode *node, const xmlNode *model);
+
 /* True for two elements with the same name, attributes and elements in them. Texts do not count. */
 bool xml_same(const xmlNode *one, const xmlNode *other);
 

@@ -114,21 +114,9 @@ void draft_merge(xmlNode *target, const xmlNode *update)
 	}
 }
 
-/* True if `one` has each attribute of `other`, with the same value. */
-static bool has_attributes_of(const xmlNode *one, const xmlNode *other)
-{
-	for (const xmlAttr *attribute = other->properties; attribute; attribute = attribute->next) {
-		const char *name = (const char *)attribute->name;
-
-		if (strcmp(xml_get(one, name), xml_get(other, name)) != 0)
-			return false;
-	}
-	return true;
-}
-
 static bool has_same_attributes(const xmlNode *one, const xmlNode *other)
 {
-	return has_attributes_of(one, other) && has_attributes_of(other, one);
+	return xml_has_attributes_of(one, other) && xml_has_attributes_of(other, one);
 }
 
 /* An element is identified by its name and its id; or by all attributes, if it has no id. */
