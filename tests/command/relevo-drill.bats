@@ -225,9 +225,23 @@ failed() {
 	wait $drill || fail "$(<"$said")"
 	lab run c crm_resource --resource fencing --delete-parameter pcmk_reboot_action
 	[[ $(<"$said") == *"The fence device of a works"*"address went from a to b, and is back"* ]] || fail "$(<"$said")"
+	[[ $(<"$said") != *"was not tested"* ]] || fail "$(<"$said")"
 	[ "$(report cut-a "0 < r['fenced_s'] <= r['started_s'] <= r['away_s']")" = True ]
 	[ "$(power_cuts a)" -ge 1 ]
 	all_home
+	no_trace
+}
+
+# The stand-in reports a reboot that the cluster has not even noticed.
+# bats test_tags=night
+@test "a drill warns if the fenced node is back before its services have started elsewhere" {
+	lab run c sh -c 'cat >/run/stonith_admin && chmod +x /run/stonith_admin' <<-'END'
+		#!/bin/sh
+		[ "$1" = --reboot ] || exec /usr/sbin/stonith_admin "$@"
+	END
+	run -0 lab run c env PATH=/run:/usr/sbin:/usr/bin relevo drill cut a --yes --really --folder=$FOLDER
+	lab run c rm /run/stonith_admin
+	[[ $output == *"warning: the failover of 'job' was not tested"*"relevo drill site a"* ]] || fail "$output"
 	no_trace
 }
 

@@ -38,6 +38,11 @@
 /* The clocks of the nodes may differ by this much, so a rule that starts now is backdated by it. */
 #define CLOCK_SKEW_S 60
 
+static bool goes_elsewhere(const struct service_move *service)
+{
+	return move_leaves(service) && *service->to && strcmp(service->to, service->home) != 0;
+}
+
 /*
  * True if services were to move, and all of them run elsewhere. A fenced node may return earlier.
  */
@@ -48,8 +53,7 @@ static bool has_moved(const struct service_moves *services)
 	for (int i = 0; i < services->count; i++) {
 		const struct service_move *service = &services->each[i];
 
-		if (!move_leaves(service) || !*service->to ||
-			strcmp(service->to, service->home) == 0)
+		if (!goes_elsewhere(service))
 			continue;
 		if (!move_first_destination(service))
 			return false;
@@ -619,6 +623,21 @@ enum exit_code relocate_move(struct relocation *relocation)
 	return *relocation->record->problem ? EXIT_PROBLEM : EXIT_OK;
 }
 
+/* A fenced node that returns at once gets its services again before they start elsewhere. */
+static void warn_of_untested_failover(const struct relocation *relocation)
+{
+	const struct service_moves *services = &relocation->record->services;
+
+	for (int i = 0; i < services->count; i++) {
+		const struct service_move *service = &services->each[i];
+
+		if (goes_elsewhere(service) && !move_first_destination(service))
+			cli_report("warning",
+				"the failover of '%s' was not tested: '%s' was back before it had started on '%s' (relevo drill site %s tests that)",
+				service->id, service->home, service->to, service->home);
+	}
+}
+
 /* Services that were not predicted to move must have kept running. */
 static void report_unexpected_moves(struct relocation *relocation)
 {
@@ -667,6 +686,8 @@ bool relocate_round_trip(struct relocation *relocation)
 	r = run_failback(relocation);
 	if (r == 0)
 		record->home = deadline_now();
+	if (r == 0 && relocation->fence_target && !*record->problem)
+		warn_of_untested_failover(relocation);
 	if (r == 0 && relocation->fault && relocation->failure_seen)
 		relocation->fault->verify(relocation);
 	if (r == 0 || r == -ENOTCONN)
