@@ -4,6 +4,9 @@ between the node and the process that holds its kernel. A caller sends a line of
 environment, folder), then frames; the node answers with frames. A frame: its kind, the length of
 its data (5 bytes, big endian), the data. When the caller goes away, its command is killed.
 usage, on the machine's side: gate.py -- COMMAND..."""
+from __future__ import annotations
+
+import contextlib
 import json
 import os
 import selectors
@@ -11,6 +14,8 @@ import signal
 import socket
 import struct
 import sys
+from collections.abc import Callable
+from io import RawIOBase
 
 HOST, NODE = "169.254.7.1", "169.254.7.2"
 LENGTH = 30
@@ -45,41 +50,14 @@ def receive_frame(peer):
 # In the node
 
 
-def begin(job):
-    """Starts a command; its pid and the ends of its input, output and errors."""
-    pipes = [os.pipe(), os.pipe(), os.pipe()]
-    pid = os.fork()
-    if pid == 0:
-        os.setsid()
-        for number, pipe in enumerate(pipes):
-            os.dup2(pipe[number > 0], number)
-        for pipe in pipes:
-            os.close(pipe[0])
-            os.close(pipe[1])
-        signal.signal(signal.SIGPIPE, signal.SIG_DFL)
-        try:
-            os.chdir(job.get("folder") or "/")
-            os.execvpe(job["command"][0], job["command"], job["environment"])
-        except OSError as error:
-            os.write(2, f"lab: cannot run '{job['command'][0]}': {error.strerror}\n".encode())
-            os._exit(127 if isinstance(error, FileNotFoundError) else 126)
-    os.close(pipes[0][0])
-    os.close(pipes[1][1])
-    os.close(pipes[2][1])
-    return pid, pipes[0][1], pipes[1][0], pipes[2][0]
-
-
-def hand_in(peer, stdin):
-    """Takes one frame of input; None once there is no more of it."""
+def hand_in(peer: socket.socket, stdin: RawIOBase) -> None:
+    """Takes one frame of input, and closes the command's input after the last one."""
     _, data = receive_frame(peer)
-    try:
-        if data:
-            os.write(stdin, data)
-            return stdin
-    except OSError:
-        pass
-    os.close(stdin)
-    return None
+    with contextlib.suppress(OSError):
+        if data and not stdin.closed:
+            stdin.write(data)
+            return
+    stdin.close()
 
 
 def hand_out(peer, outputs, events):
@@ -97,35 +75,41 @@ def hand_out(peer, outputs, events):
                 del outputs[fd]
 
 
-def attend(peer):
-    """Runs the command of one caller."""
-    with peer.makefile("rb", buffering=0) as lines:
-        job = json.loads(lines.readline())
-    pid, stdin, stdout, stderr = begin(job)
-    outputs = {stdout: OUTPUT, stderr: ERROR}
-    ended = os.pidfd_open(pid)
-    events = selectors.DefaultSelector()
-    for fd in (*outputs, ended):
-        os.set_blocking(fd, False)
-        events.register(fd, selectors.EVENT_READ)
-    events.register(peer, selectors.EVENT_READ)
-    try:
-        while True:
+def relay(peer: socket.socket, pid: int, stdin: RawIOBase, outputs: dict[int, int]) -> None:
+    """Passes input and output on, until the command has ended. outputs: the kind of frame for each descriptor."""
+    with open(os.pidfd_open(pid), "rb", buffering=0) as ended, selectors.DefaultSelector() as events:
+        for fd in outputs:
+            os.set_blocking(fd, False)
+        for source in (*outputs, ended, peer):
+            events.register(source, selectors.EVENT_READ)
+        ready = []
+        while ended not in ready:
             ready = [key.fileobj for key, _ in events.select()]
             if peer in ready:
-                kept = hand_in(peer, stdin) if stdin is not None else peer.recv(1)
-                if stdin is None and not kept:
-                    raise ConnectionError("the caller is gone")
-                stdin = kept if stdin is not None else None
+                hand_in(peer, stdin)
             hand_out(peer, outputs, events)
-            if ended in ready:
-                _, status = os.waitpid(pid, 0)
-                hand_out(peer, outputs, events)
-                code = os.waitstatus_to_exitcode(status)
-                send(peer, EXIT, str(code if code >= 0 else 128 - code).encode())
-                return
-    except OSError:
-        os.killpg(pid, signal.SIGKILL)
+
+
+def attend(peer: socket.socket) -> None:
+    """Runs the command of one caller."""
+    import subprocess  # not above, where each caller would load it too
+    with peer.makefile("rb", buffering=0) as lines:
+        job = json.loads(lines.readline())
+    try:
+        command = subprocess.Popen(job["command"], bufsize=0, cwd=job.get("folder") or "/", env=job["environment"],
+                                   stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                                   start_new_session=True)
+    except OSError as error:
+        send(peer, ERROR, f"lab: cannot run '{job['command'][0]}': {error.strerror}\n".encode())
+        send(peer, EXIT, b"127" if isinstance(error, FileNotFoundError) else b"126")
+        return
+    with command:
+        try:
+            relay(peer, command.pid, command.stdin, {command.stdout.fileno(): OUTPUT, command.stderr.fileno(): ERROR})
+        except OSError:
+            os.killpg(command.pid, signal.SIGKILL)
+            raise
+    send(peer, EXIT, str(command.returncode if command.returncode >= 0 else 128 - command.returncode).encode())
 
 
 def forward(peer):
@@ -147,22 +131,22 @@ def listen(power_socket):
     return socket.create_server((NODE, COMMANDS), backlog=64), out
 
 
+def answer(handler: Callable[[socket.socket], None], peer: socket.socket) -> None:
+    with peer, contextlib.suppress(OSError, json.JSONDecodeError):  # the caller has gone away
+        handler(peer)
+
+
 def serve(callers, requests):
-    """Doesn't return: lets callers in, and requests to the power switch out."""
-    signal.signal(signal.SIGCHLD, signal.SIG_IGN)
+    """Doesn't return: lets callers in, and requests to the power switch out. Each gets a thread, because
+    a fork of Python costs more than most commands do under these kernels."""
+    import threading
+    signal.signal(signal.SIGCHLD, signal.SIG_DFL)
     ways = selectors.DefaultSelector()
     ways.register(callers, selectors.EVENT_READ, attend)
     ways.register(requests, selectors.EVENT_READ, forward)
     while True:
         for way, _ in ways.select():
-            peer, _ = way.fileobj.accept()
-            if os.fork() == 0:
-                signal.signal(signal.SIGCHLD, signal.SIG_DFL)
-                try:
-                    way.data(peer)
-                finally:
-                    os._exit(0)
-            peer.close()
+            threading.Thread(target=answer, args=(way.data, way.fileobj.accept()[0])).start()
 
 
 # On the machine's side
