@@ -12,7 +12,8 @@ MARK=/var/lib/corosync/relevo-last-node
 
 # corosync-qdevice and corosync-qnetd are restarted, as their units have it.
 start_ring() { # NODE
-	lab run "$1" sh -c 'corosync && mkdir -p /run/corosync-qdevice && setsid -f flock -n /run/qdevice.lock \
+	lab run "$1" sh -c 'LD_PRELOAD=$(find /run/lab/ -maxdepth 1 -name no_spin.so) corosync &&
+		mkdir -p /run/corosync-qdevice && setsid -f flock -n /run/qdevice.lock \
 		sh -c "while :; do corosync-qdevice -f; sleep 1; done" >>/var/log/qdevice 2>&1' </dev/null
 }
 

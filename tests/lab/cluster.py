@@ -23,6 +23,7 @@ PID_FILE = Path("/run/corosync.pid")
 # Corosync's main thread spins on a lock of its logging thread, which has a lower real-time priority. When
 # several start at once, they occupy all CPUs for a second. So the priority comes later, and for all threads.
 WITHOUT_REAL_TIME = ("nice", "-n", "-20", "setpriv", "--bounding-set", "-sys_nice")
+WITHOUT_SPIN = ("env", f"LD_PRELOAD={tree.LAB}/no_spin.so")
 DAEMON_ENVIRONMENT = {"PCMK_logfacility": "none"}  # its own file is enough; syslog is for agents
 
 
@@ -199,7 +200,7 @@ def start(config):
     LOG.touch()
     offset = LOG.stat().st_size  # the log outlives a power cut
     shares_cpus = config["kind"] == "ns" and config["saves_cpu"]
-    subprocess.run([*(WITHOUT_REAL_TIME if shares_cpus else ()), "corosync"], check=True)
+    subprocess.run([*(WITHOUT_REAL_TIME + WITHOUT_SPIN if shares_cpus else ()), "corosync"], check=True)
     await_members(config, offset)
     if shares_cpus:  # like Corosync, go on if the machine does not permit it
         subprocess.run(["chrt", "--all-tasks", "--rr", "--pid", "99", PID_FILE.read_text().strip()])

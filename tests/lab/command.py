@@ -8,7 +8,6 @@ import os
 import sys
 from pathlib import Path
 
-import clean
 import waits
 from environment import CLEAN
 from lab import Lab, LabError, need_installed, tool_layers
@@ -108,6 +107,7 @@ def run(options, node, *command):
 
 
 def reset(options):
+    import clean  # it loads most of the lab, which the other verbs can spare
     try:
         clean.clean(running(options))
     except clean.NotClean as error:

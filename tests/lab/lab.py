@@ -57,7 +57,7 @@ def need_installed(missing):
                        "what the lab needs)")
 
 
-def compiled(source, *packages):
+def compiled(source, *packages, options=()):
     """The program of a source below tests/, linked to packages of pkg-config. It is compiled when
     it is missing or older than its source."""
     program = REPOSITORY / "build" / source.stem
@@ -68,7 +68,7 @@ def compiled(source, *packages):
     compiler = os.environ.get("CC", "cc").split()
     flags = subprocess.run(["pkg-config", "--cflags", "--libs", *packages], text=True,
                            stdout=subprocess.PIPE).stdout.split() if packages else []
-    done = subprocess.run([*compiler, "-O2", "-D_GNU_SOURCE", "-o", fresh, source, *flags],
+    done = subprocess.run([*compiler, "-O2", "-D_GNU_SOURCE", *options, "-o", fresh, source, *flags],
                           stderr=subprocess.PIPE, text=True)
     if done.returncode != 0:
         raise LabError(f"cannot compile '{source}': {done.stderr.strip()}")
@@ -261,6 +261,8 @@ class Lab:
         for layer in tool_layers():
             shutil.copytree(layer, self.path / "usr", dirs_exist_ok=True)
         shutil.copy(compiled(HERE / "fence_lab.c"), self.path / "usr/sbin/fence_lab")
+        if self.config["kind"] == "ns" and self.config["saves_cpu"]:
+            shutil.copy(compiled(HERE / "no_spin.c", options=("-shared", "-fPIC")), self.path / "no_spin.so")
         self._lay_out_disks()
         if self.config["kind"] == "booted":
             self.kind.create_disks(self.config, self.path / "disk")

@@ -3,6 +3,7 @@
 keeps to itself, and this build's programs laid over /usr. All mounts belong to the node's mount
 namespace and vanish with it. /tmp and /var/tmp stay shared: a clone may sit there."""
 import os
+import stat
 
 import kernel
 
@@ -41,6 +42,8 @@ LAB = "/run/lab"  # the lab's state folder, as nodes see it
 LAYERS = "/run/.layers"
 QEMU_CAPABILITIES = "/var/cache/libvirt/qemu/capabilities"
 PROBED = "/usr/share/lab/qemu"  # what tests/lab/probe-qemu has kept of that folder
+# This driver would list all devices of the machine at each start of libvirtd.
+HIDDEN = "/usr/lib/x86_64-linux-gnu/libvirt/connection-driver/libvirt_driver_nodedev.so"
 AUTHORITIES = "/etc/ssl/certs/ca-certificates.crt"
 
 
@@ -81,6 +84,17 @@ def own_mounts():
     kernel.mount(None, "/", None, kernel.MS_REC | kernel.MS_PRIVATE)
 
 
+def make_hiding_layer() -> list[str]:
+    """The layer that removes the file HIDDEN from /usr; none if the machine lacks that file."""
+    if not os.path.exists(HIDDEN):
+        return []
+    layer = f"{LAYERS}/hiding"
+    whiteout = layer + HIDDEN.removeprefix("/usr")
+    os.makedirs(os.path.dirname(whiteout))
+    os.mknod(whiteout, stat.S_IFCHR, 0)
+    return [layer]
+
+
 def lay_over_usr(layers):
     """Mounts descriptors of folders, topmost first, over /usr. Their own paths don't matter."""
     names = []
@@ -89,7 +103,7 @@ def lay_over_usr(layers):
         bind(fd, names[-1])
     if names:
         kernel.mount("overlay", "/usr", "overlay", kernel.MS_RDONLY,
-                     f"lowerdir={':'.join(names)}:/usr")
+                     f"lowerdir={':'.join(names + make_hiding_layer())}:/usr")
     for name in names:
         kernel.unmount(name)
 

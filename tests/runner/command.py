@@ -21,7 +21,7 @@ GRACE_SECONDS = 20
 SYSTEM = "/usr/sbin:/usr/bin:/sbin:/bin"
 # Programs of the system come first: a python3 of a version manager's takes half a second to start.
 # LAB_KEEPER: a lab ends with this process, whatever became of the suite that made it.
-# LAB_SAVES_CPU: two settings of Corosync (tests/lab/README.md).
+# LAB_SAVES_CPU: three changes to Corosync (tests/lab/README.md).
 # LANG, LANGUAGE: tests read the messages, numbers and sort order of other programs. LC_ALL would make each
 # process load twelve files of the locale.
 ENVIRONMENT = dict({name: value for name, value in os.environ.items() if not name.startswith("LC_")},
