@@ -264,6 +264,11 @@ static uint32_t follow(struct world *world, uint32_t number)
 	return number;
 }
 
+static bool exceeds_faults(const struct place *place, int costs)
+{
+	return costs && place->world.faults + costs > search_.options->faults;
+}
+
 /* Lets one event happen. True if it could, and changed something. */
 static bool try_event(const struct place *place, uint8_t number, int costs)
 {
@@ -278,7 +283,7 @@ static bool try_event(const struct place *place, uint8_t number, int costs)
 			    search_.script[place->world.told] != number))
 		return false;
 	costs -= told && kind == FAULT;
-	if (costs && place->world.faults + costs > search_.options->faults)
+	if (exceeds_faults(place, costs))
 		return false;
 	memcpy(&world, &place->world, search_.size);
 	world.told += told;
@@ -302,8 +307,11 @@ static bool try_events(const struct place *place, enum kind kind, int costs)
 {
 	bool any = false;
 
+	costs += kind == FAULT;
+	if (!search_.script_length && exceeds_faults(place, costs))
+		return false;
 	for (int i = 0; i < search_.counts[kind]; i++)
-		any |= try_event(place, search_.numbers[kind][i], costs + (kind == FAULT));
+		any |= try_event(place, search_.numbers[kind][i], costs);
 	return any;
 }
 

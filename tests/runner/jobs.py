@@ -29,6 +29,8 @@ GCC, SANITIZED = "build", "build/sanitized"
 # One build for the sanitizers and for the fuzzer's eyes. What runs for hours is worth an optimizer's time.
 SANITIZERS = ("-g1 {} -fno-omit-frame-pointer -fno-sanitize-recover=undefined -Werror "
               "-fsanitize=fuzzer-no-link,address,undefined")
+# Reporting each comparison to the fuzzer slows the units down, and pays only in the long runs of the night.
+QUICK = "-O0 -fno-sanitize-coverage=trace-cmp"
 UNIT_SECONDS = 300
 SHARES = 4  # nodes that the units or fuzz targets of make check are spread over
 # For each target, which is enough when the first of both is reached.
@@ -71,7 +73,7 @@ def build(name: str, directory: str, *targets: str, optimized: bool = False) -> 
     """Without targets: the units and the fuzz targets, and only what they link."""
     words = ["make", f"-j{len(os.sched_getaffinity(0))}", f"B={directory}", *targets]
     if directory == SANITIZED:
-        words += ["CC=clang", f"CFLAGS={SANITIZERS.format('-O1' if optimized else '-O0')}"]
+        words += ["CC=clang", f"CFLAGS={SANITIZERS.format('-O1' if optimized else QUICK)}"]
     variant = " ".join(words[2:])
     if not targets:
         words = ["python3", "-B", "tests/runner/linked_only.py", directory, *words, "--silent"]
