@@ -24,6 +24,19 @@ setup() {
 	run -105 cibadmin --query --xpath //primitive
 }
 
+@test "crm_mon is answered from the cache only if the time cannot change its answer" {
+	export CIB_file=$PWD/cib.xml
+	python3 -B "$TESTS/support/cib.py" empty a >cib.xml
+	crm_mon --one-shot --output-as=xml >first
+	strace -f -o calls -e trace=execve crm_mon --one-shot --output-as=xml | cmp - first
+	run -1 grep /usr/libexec/lab/crm_mon calls
+	cibadmin --create --scope crm_config --xml-text "<cluster_property_set id='later'><rule id='rule' score='1'>
+		<date_expression id='date' operation='gt' start='2001-01-01'/></rule></cluster_property_set>"
+	crm_mon --one-shot --output-as=xml
+	strace -f -o calls -e trace=execve crm_mon --one-shot --output-as=xml
+	grep /usr/libexec/lab/crm_mon calls
+}
+
 @test "the rewritten schemas accept and reject the same configurations as the installed ones" {
 	local version directory
 	python3 -B - "$TESTS/support/schema-sample.xml" <<-'END'
