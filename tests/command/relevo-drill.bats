@@ -232,17 +232,29 @@ failed() {
 	no_trace
 }
 
-# The stand-in reports a reboot that the cluster has not even noticed.
+# A drill whose stand-in reports a reboot of a that the cluster has not even noticed.
+drill_with_instant_reboot() { # COMMAND: runs during the reboot
+	lab run c sh -c 'cat >/run/stonith_admin && chmod +x /run/stonith_admin' <<-END
+		#!/bin/sh
+		[ "\$1" = --reboot ] || exec /usr/sbin/stonith_admin "\$@"
+		$1
+	END
+	lab run c env PATH=/run:/usr/sbin:/usr/bin relevo drill cut a --yes --really --folder=$FOLDER
+}
+
 # bats test_tags=night
 @test "a drill warns if the fenced node is back before its services have started elsewhere" {
-	lab run c sh -c 'cat >/run/stonith_admin && chmod +x /run/stonith_admin' <<-'END'
-		#!/bin/sh
-		[ "$1" = --reboot ] || exec /usr/sbin/stonith_admin "$@"
-	END
-	run -0 lab run c env PATH=/run:/usr/sbin:/usr/bin relevo drill cut a --yes --really --folder=$FOLDER
-	lab run c rm /run/stonith_admin
+	run -0 drill_with_instant_reboot true
 	[[ $output == *"warning: the failover of 'job' was not tested"*"relevo drill site a"* ]] || fail "$output"
 	no_trace
+}
+
+# bats test_tags=night
+@test "a drill fails if the fenced node is back, and a service has failed on the other node" {
+	run -1 drill_with_instant_reboot 'crm_resource --fail --resource job --node b'
+	[[ $output == *"did not run on 'b', where 'job' has failed"* ]] || fail "$output"
+	[ "$(report cut-a "r['ok']")" = False ]
+	lab run a crm_resource --cleanup
 }
 
 # An agent of a guest's type, whose address answers only when the test says that it has booted.

@@ -10,6 +10,7 @@
 #include "cluster/activities/drain_state.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_tools.h"
+#include "cluster/history.h"
 #include "cluster/node_status.h"
 #include "cluster/scheduler.h"
 #include "health/preflight.h"
@@ -623,15 +624,35 @@ enum exit_code relocate_move(struct relocation *relocation)
 	return *relocation->record->problem ? EXIT_PROBLEM : EXIT_OK;
 }
 
-/* A fenced node that returns at once gets its services again before they start elsewhere. */
-static void warn_of_untested_failover(const struct relocation *relocation)
+/*
+ * A fenced node that returns at once gets its services again before they run elsewhere. No drill
+ * begins while an action has failed, so a failure on the target is one of this drill.
+ */
+static void report_missed_failovers(struct relocation *relocation)
 {
 	const struct service_moves *services = &relocation->record->services;
+	struct deadline deadline = deadline_in(relocation->timeout_ms);
+	char why[REASON_MAX];
+	const xmlNode *cib;
+	xmlDoc *document;
 
+	if (cluster_read(CLUSTER_CIB, &deadline, &document, why) < 0) {
+		relocate_record_problem(relocation, "cannot check the failover: %s", why);
+		return;
+	}
+	cib = xmlDocGetRootElement(arena_own_xml(document));
 	for (int i = 0; i < services->count; i++) {
 		const struct service_move *service = &services->each[i];
+		const xmlNode *failure;
 
-		if (goes_elsewhere(service) && !move_first_destination(service))
+		if (!goes_elsewhere(service) || move_first_destination(service))
+			continue;
+		failure = history_next_failure(history_node(cib, service->to), NULL);
+		if (failure)
+			relocate_record_problem(relocation,
+				"'%s' did not run on '%s', where '%s' has failed (relevo status shows why)",
+				service->id, service->to, xml_get(failure->parent, "id"));
+		else
 			cli_report("warning",
 				"the failover of '%s' was not tested: '%s' was back before it had started on '%s' (relevo drill site %s tests that)",
 				service->id, service->home, service->to, service->home);
@@ -686,8 +707,9 @@ bool relocate_round_trip(struct relocation *relocation)
 	r = run_failback(relocation);
 	if (r == 0)
 		record->home = deadline_now();
-	if (r == 0 && relocation->fence_target && !*record->problem)
-		warn_of_untested_failover(relocation);
+	if (r == 0 && relocation->fence_target && !*record->problem &&
+		!has_moved(&record->services))
+		report_missed_failovers(relocation);
 	if (r == 0 && relocation->fault && relocation->failure_seen)
 		relocation->fault->verify(relocation);
 	if (r == 0 || r == -ENOTCONN)
