@@ -134,6 +134,10 @@ def listen(power_socket):
 def answer(handler: Callable[[socket.socket], None], peer: socket.socket) -> None:
     with peer, contextlib.suppress(OSError, json.JSONDecodeError):  # the caller has gone away
         handler(peer)
+        # Unread input would reset the connection, and the end of the answer could be lost.
+        peer.shutdown(socket.SHUT_WR)
+        while peer.recv(PIECE):
+            pass
 
 
 def serve(callers, requests):
@@ -146,7 +150,8 @@ def serve(callers, requests):
     ways.register(requests, selectors.EVENT_READ, forward)
     while True:
         for way, _ in ways.select():
-            threading.Thread(target=answer, args=(way.data, way.fileobj.accept()[0])).start()
+            with contextlib.suppress(OSError, RuntimeError):  # a node out of memory loses only this caller
+                threading.Thread(target=answer, args=(way.data, way.fileobj.accept()[0])).start()
 
 
 # On the machine's side
