@@ -8,6 +8,7 @@ DESTDIR ?=
 CFLAGS  ?= -O2 -g1
 LAB     ?= uml
 PCH     :=
+COMMON_PCH :=
 
 libexec := $(PREFIX)/libexec/relevo
 ocf     := $(PREFIX)/lib/ocf/resource.d/relevo
@@ -177,6 +178,17 @@ with_pch = $(if $(and $(PCH),$(filter-out extra_vote.o,$(@F))),-include-pch $(PC
 $(PCH): tests/support/system_headers.h $(B)/flags
 	$(quiet)$(CC) $(CPPFLAGS) $(CFLAGS) -x c-header -o $@ $<
 
+# COMMON_PCH: if set, gcc precompiles the command's common header for the files that include it.
+# It then comes before all other headers and can hide a missing include, so CI builds without it.
+ifneq ($(COMMON_PCH),)
+with_common := $(patsubst %.c,$(B)/obj/%.o,$(shell grep -rl --include='*.c' '"cli/common.h"' command))
+$(with_common): private with_pch = -fpch-deps -include $(B)/obj/common.h
+$(with_common): | $(B)/obj/common.h.gch
+$(B)/obj/common.h.gch: $(B)/flags
+	@mkdir -p $(@D) && echo '#include "cli/common.h"' >$(basename $@)
+	$(quiet)$(CC) $(CPPFLAGS) $(CFLAGS) $(nowhere) -x c-header -o $@ $(basename $@)
+endif
+
 # What the compiler says stays beside the object: the tests want nothing of it.
 $(B)/obj/%.o: %.c $(B)/flags | $(PCH)
 	$(say)CC $<; [ -d $(@D) ] || mkdir -p $(@D)
@@ -332,7 +344,7 @@ is_set = $(filter-out 0 no false off,$($1))
 night_only := benchmarks booted% operations% import import-v2v dashboard page docs-% relevo-hosts relevo-join
 deps_of_only := deps-$(if $(filter $(night_only),$(subst $(comma), ,$(ONLY))),night,check)
 check: $(deps_of_only)
-	@$(MAKE) --no-print-directory $(parallel) lab-guest lab-uml lab-bytecode all fakes explore
+	@$(MAKE) --no-print-directory $(parallel) COMMON_PCH=$(if $(CI),,$(filter cc gcc,$(CC))) lab-guest lab-uml lab-bytecode all fakes explore
 	@tests/run $(if $(ONLY),--only '$(ONLY)') $(selection)
 
 # Continues where the last run on this code stopped.

@@ -27,7 +27,7 @@ SYSTEM = "/usr/sbin:/usr/bin:/sbin:/bin"
 ENVIRONMENT = dict({name: value for name, value in os.environ.items() if not name.startswith("LC_")},
                    PATH=f"{SYSTEM}:{os.environ.get('PATH', '')}",
                    LAB_KEEPER=str(os.getpid()), LAB_SAVES_CPU="1", LANG="C", LC_CTYPE="C.UTF-8", LANGUAGE="",
-                   ASAN_OPTIONS="detect_leaks=0:abort_on_error=0",
+                   ASAN_OPTIONS="detect_leaks=0:abort_on_error=0:quarantine_size_mb=32",
                    UBSAN_OPTIONS="print_stacktrace=1")
 _running: set[subprocess.Popen[bytes]] = set()
 _starting = threading.Lock()  # end_all() takes it for good, so that nothing starts afterwards

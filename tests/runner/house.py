@@ -7,6 +7,7 @@
 - A file name exists once, and a directory has a limited number of C files."""
 from __future__ import annotations
 
+import functools
 import os
 import re
 import subprocess
@@ -46,6 +47,7 @@ def room(path: str) -> int | None:
     return ROOMS.index(parts[1]) if parts[0] == "lib" else None
 
 
+@functools.lru_cache(maxsize=None)
 def program(path: str) -> str:
     """The program that a file outside lib/ belongs to: agents/vip for agents/vip.c and agents/vip/place.h"""
     for place in (PurePath(path).with_suffix(""), *PurePath(path).parents):
