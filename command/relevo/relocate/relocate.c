@@ -268,6 +268,45 @@ static void report_failed_start(struct relocation *relocation, const struct serv
 			service->home, service->to);
 }
 
+/*
+ * A fenced node that returns at once gets the services that do not run elsewhere yet. No drill
+ * begins while an action has failed, so a failure on their target is one of this drill.
+ */
+static void report_early_returns(struct relocation *relocation)
+{
+	const struct service_moves *services = &relocation->record->services;
+	struct deadline deadline = deadline_in(relocation->timeout_ms);
+	struct words untested = { 0 };
+	char why[REASON_MAX];
+	xmlDoc *cib = NULL;
+
+	for (int i = 0; i < services->count; i++) {
+		const struct service_move *service = &services->each[i];
+		const xmlNode *failure;
+
+		if (!goes_elsewhere(service) || !move_is_home(service))
+			continue;
+		if (!cib && cluster_read(CLUSTER_CIB, &deadline, &cib, why) < 0) {
+			relocate_record_problem(relocation, "cannot check the failover: %s", why);
+			return;
+		}
+		failure = history_next_failure(
+			history_node(xmlDocGetRootElement(cib), service->to), NULL);
+		if (failure)
+			relocate_record_problem(relocation,
+				"'%s' is back on '%s', and '%s' has failed on '%s' (relevo status shows why)",
+				service->id, service->home, xml_get(failure->parent, "id"),
+				service->to);
+		else if (!move_first_destination(service))
+			words_add(&untested, service->id);
+	}
+	xmlFreeDoc(cib);
+	if (untested.count)
+		cli_report("warning",
+			"the failover of %s was not tested, because '%s' was back too soon (repeat the drill, and delay its boot)",
+			words_join(&untested, ", "), relocation->fence_target);
+}
+
 static void await_failover(struct relocation *relocation)
 {
 	struct relocation_record *record = relocation->record;
@@ -277,6 +316,8 @@ static void await_failover(struct relocation *relocation)
 		r = relocate_poll_until(relocation, is_away, 0);
 	for (int i = 0; i < record->services.count && r == 0; i++)
 		report_failed_start(relocation, &record->services.each[i]);
+	if (r == 0 && relocation->fence_target)
+		report_early_returns(relocation);
 	if (r == 0)
 		record->away = deadline_now();
 	else if (relocation->marker.kind == RELOCATION_DRAIN)
@@ -624,41 +665,6 @@ enum exit_code relocate_move(struct relocation *relocation)
 	return *relocation->record->problem ? EXIT_PROBLEM : EXIT_OK;
 }
 
-/*
- * A fenced node that returns at once gets its services again before they run elsewhere. No drill
- * begins while an action has failed, so a failure on the target is one of this drill.
- */
-static void report_missed_failovers(struct relocation *relocation)
-{
-	const struct service_moves *services = &relocation->record->services;
-	struct deadline deadline = deadline_in(relocation->timeout_ms);
-	char why[REASON_MAX];
-	const xmlNode *cib;
-	xmlDoc *document;
-
-	if (cluster_read(CLUSTER_CIB, &deadline, &document, why) < 0) {
-		relocate_record_problem(relocation, "cannot check the failover: %s", why);
-		return;
-	}
-	cib = xmlDocGetRootElement(arena_own_xml(document));
-	for (int i = 0; i < services->count; i++) {
-		const struct service_move *service = &services->each[i];
-		const xmlNode *failure;
-
-		if (!goes_elsewhere(service) || move_first_destination(service))
-			continue;
-		failure = history_next_failure(history_node(cib, service->to), NULL);
-		if (failure)
-			relocate_record_problem(relocation,
-				"'%s' did not run on '%s', where '%s' has failed (relevo status shows why)",
-				service->id, service->to, xml_get(failure->parent, "id"));
-		else
-			cli_report("warning",
-				"the failover of '%s' was not tested: '%s' was back before it had started on '%s' (relevo drill site %s tests that)",
-				service->id, service->home, service->to, service->home);
-	}
-}
-
 /* Services that were not predicted to move must have kept running. */
 static void report_unexpected_moves(struct relocation *relocation)
 {
@@ -707,9 +713,6 @@ bool relocate_round_trip(struct relocation *relocation)
 	r = run_failback(relocation);
 	if (r == 0)
 		record->home = deadline_now();
-	if (r == 0 && relocation->fence_target && !*record->problem &&
-		!has_moved(&record->services))
-		report_missed_failovers(relocation);
 	if (r == 0 && relocation->fault && relocation->failure_seen)
 		relocation->fault->verify(relocation);
 	if (r == 0 || r == -ENOTCONN)
