@@ -234,8 +234,8 @@ steps() { # PATTERN
 @test "the only VM that a drain has moved is not removed while the drain binds others" {
 	shop "$(drive "$WORK/shared/shop.raw" vda)"
 	cibadmin --create --scope constraints --xml-text "<rsc_location id='relevo-drain-home-shop' rsc='shop' node='kvm-02' score='0'/>"
-	run -2 relevo remove shop </dev/null
-	[[ $output == *"also ends the drain of kvm-02"*--yes* ]] || fail "$output"
+	plan remove shop
+	grep -q 'warning: .*ends the drain.* kvm-02' said
 	cibadmin --create --scope resources --xml-text "<primitive id='other' class='ocf' provider='pacemaker' type='Dummy'/>"
 	cibadmin --create --scope constraints --xml-text "<rsc_location id='relevo-drain-away-other' rsc='other' node='kvm-01' score='100001'/>"
 	refused "relevo drain kvm-02 --end" remove shop

@@ -90,6 +90,10 @@ FILE=/etc/relevo/www.cfg
 	changes_nothing 'nothing would be left' change www 'to=-web*:80' to=+web1:80
 	printf 'frontend mine\n\tbind :8443 ssl crt /etc/relevo/www.pem\n' >>$FILE
 	changes_nothing 'which would be deleted' change www certificate=- port=80
+	cibadmin --create --scope constraints --xml-text '<rsc_location id="relevo-drain-home-www-ip1" rsc="www-ip1" node="kvm-02" score="0"/>'
+	cibadmin --create --scope constraints --xml-text '<rsc_location id="relevo-drain-away-web1" rsc="web1" node="kvm-01" score="1"/>'
+	changes_nothing 'relevo drain kvm-02 --end' remove www
+	cibadmin --delete-all --force --xpath "//rsc_location[starts-with(@id,'relevo-drain-')]"
 	cibadmin --create --scope constraints --xml-text '<rsc_colocation id="mine" rsc="web1" with-rsc="www-ip1" score="INFINITY"/>'
 	changes_nothing "'web1' would stop together with 'www-ip1'" remove www
 	crm_attribute --node kvm-02 --name standby --update on

@@ -463,48 +463,11 @@ static void describe_kept_firmware(const struct guest *guest)
 		printf("Its firmware store %s stays.\n", store);
 }
 
-static bool is_own_resource(const struct guest *guest, const char *id)
-{
-	for (int i = 0; i <= guest->mirrors; i++)
-		if (xml_is(find_resource(guest, i), "id", id))
-			return true;
-	return false;
-}
-
-/*
- * A drain is known by the constraints of the services that have left. Returns the drained node if
- * this VM is the only such service, and otherwise NULL.
- */
-static const char *find_ending_drain(const struct guest *guest)
-{
-	const xmlNode *first = drain_next_constraint(guest->cib, NULL);
-
-	for (const xmlNode *each = first; each; each = drain_next_constraint(guest->cib, each))
-		if (!is_own_resource(guest, xml_get(each, "rsc")))
-			return NULL;
-	return first ? xml_get(first, "node") : NULL;
-}
-
-/* The constraints that an ending drain has for other services would stay forever. */
-static enum exit_code check_drain(const struct guest *guest)
-{
-	const char *node = find_ending_drain(guest);
-	const xmlNode *each = NULL;
-
-	while (node && (each = next_location(guest->cib, DRAIN_PREFIX, each)))
-		if (!is_own_resource(guest, xml_get(each, "rsc")))
-			return cli_error(0, arena_printf("first run relevo drain %s --end", node),
-				"'%s' stays: it is the only service that the drain of '%s' has moved",
-				guest->name, node);
-	return EXIT_OK;
-}
-
 /* Prints what will be removed, with sizes. */
 static void describe_plan(const struct guest *guest)
 {
 	const char *lines[PLAN_HOSTS] = { NULL }, *files[PLAN_HOSTS] = { NULL };
 	const char *host = NULL, *adopted = find_adopted_volume(guest, &host);
-	const char *drained = find_ending_drain(guest);
 
 	printf("%s %s%s. This removes it permanently%s.\n", guest->name,
 		*guest->on ? "runs on " : "does not run", guest->on,
@@ -526,8 +489,15 @@ static void describe_plan(const struct guest *guest)
 		       " 'virsh start %s'%s starts it from there.\n",
 			guest->name, adopted, host, guest->domain,
 			guest_hypervisor(guest) == &hypervisor_xen ? " or xl create" : "");
-	if (drained)
-		printf("This also ends the drain of %s, which may then run new VMs.\n", drained);
+}
+
+static enum exit_code check_drain(const struct guest *guest)
+{
+	struct words ids = { 0 };
+
+	for (int i = 0; i <= guest->mirrors; i++)
+		words_add(&ids, xml_get(find_resource(guest, i), "id"));
+	return drain_check_removal(guest->cib, guest->name, &ids);
 }
 
 enum exit_code remove_plan(struct plan *plan, const struct guest *guest)

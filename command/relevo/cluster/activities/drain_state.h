@@ -21,6 +21,13 @@ const xmlNode *next_location(const xmlDoc *cib, const char *prefix, const xmlNod
  */
 const xmlNode *drain_next_constraint(const xmlDoc *cib, const xmlNode *last);
 
+/*
+ * A drain is known by the constraints of the services that have left, so it ends with the removal
+ * of the last one. For the removal of `name`, whose resources are `ids`: warns of that, or refuses
+ * if the drain has constraints for other services, which would stay forever.
+ */
+enum exit_code drain_check_removal(const xmlDoc *cib, const char *name, const struct words *ids);
+
 /* Removes the constraints of a drain from the live CIB. Returns 0, or -errno and `why`. */
 int drain_remove_constraints(const struct deadline *deadline, char why[REASON_MAX]);
 
