@@ -114,11 +114,13 @@ is_encrypted() {
 	lab run a cibadmin --create --scope constraints --xml-text "$ALLOW_LIST"
 	doctor a --least=warning
 	[ "$status" = 0 ] || fail "$output"
+	# An earlier test has turned on encryption, after which knet measures the link again.
+	until_true 30 lab run a sh -c 'corosync-cmapctl -m stats stats.knet.node2.link0.mtu | grep -q "= 1397$"'
 	lab run a sh -c 'ip link set eth0 mtu 9000; ip link set br0 mtu 9000'
 	lab run b nft 'table inet closed { chain input { type filter hook input priority 0; tcp dport 49152 tcp flags == syn drop; }; }'
 	doctor a --least=warning
 	[ "$status" = 1 ]
-	[[ $output == *"(mtu): 'a' sends packets of up to 9000 bytes, and 'b' gets at most 1397"* ]] # encrypted by now
+	[[ $output == *"(mtu): 'a' sends packets of up to 9000 bytes, and 'b' gets at most 1397"* ]]
 	[[ $output == *"(port): 'b' does not answer 'a' on TCP port 49152: Connection timed out"* ]]
 	[[ $output != *"(port): 'c'"* ]]
 	# Guests that arrive elsewhere, as in a tunnel, need no such port here.

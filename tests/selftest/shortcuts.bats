@@ -6,10 +6,10 @@ load ../support/node.bash
 
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
+	export CIB_file=$PWD/cib.xml
 }
 
 @test "a query of a CIB file is answered from the cache only for the same arguments and content" {
-	export CIB_file=$PWD/cib.xml
 	python3 -B "$TESTS/support/cib.py" empty a >cib.xml
 	cibadmin --query >first
 	[ -n "$(ls /run/cib-answers)" ]
@@ -25,7 +25,6 @@ setup() {
 }
 
 @test "crm_mon is answered from the cache only if the time cannot change its answer" {
-	export CIB_file=$PWD/cib.xml
 	python3 -B "$TESTS/support/cib.py" empty a >cib.xml
 	crm_mon --one-shot --output-as=xml >first
 	strace -f -o calls -e trace=execve crm_mon --one-shot --output-as=xml | cmp - first
