@@ -244,15 +244,16 @@ drill_with_instant_reboot() { # COMMAND: runs during the reboot
 
 # bats test_tags=night
 @test "a drill warns if the fenced node is back before its services have started elsewhere" {
-	run -0 drill_with_instant_reboot true
+	run -0 drill_with_instant_reboot 'crm_resource --fail --resource fencing --node b && crm_resource --wait'
 	[[ $output == *"warning: the failover of "*job*" was not tested"* ]] || fail "$output"
+	lab run a crm_resource --cleanup
 	no_trace
 }
 
 # bats test_tags=night
 @test "a drill fails if the fenced node is back, and a service has failed on the other node" {
 	run -1 drill_with_instant_reboot 'crm_resource --fail --resource job --node b && crm_resource --wait'
-	[[ $output == *"'job' has failed on 'b'"* ]] || fail "$output"
+	[[ $output == *"'job' is back on 'a': it has failed on 'b'"* ]] || fail "$output"
 	[ "$(report cut-a "r['ok']")" = False ]
 	lab run a crm_resource --cleanup
 }

@@ -268,10 +268,18 @@ static void report_failed_start(struct relocation *relocation, const struct serv
 			service->home, service->to);
 }
 
-/*
- * A fenced node that returns at once gets the services that do not run elsewhere yet. No drill
- * begins while an action has failed, so a failure on their target is one of this drill.
- */
+/* Other failures there do not count: a blackout makes the fence devices fail on purpose. */
+static bool has_failed_on_target(const struct service_move *service, const xmlDoc *cib)
+{
+	const xmlNode *node = history_node(xmlDocGetRootElement(cib), service->to);
+
+	for (const xmlNode *failure = NULL; (failure = history_next_failure(node, failure));)
+		if (move_is_named_by(service, xml_get(failure->parent, "id")))
+			return true;
+	return false;
+}
+
+/* A fenced node that returns at once gets the services that do not run elsewhere yet. */
 static void report_early_returns(struct relocation *relocation)
 {
 	const struct service_moves *services = &relocation->record->services;
@@ -282,7 +290,6 @@ static void report_early_returns(struct relocation *relocation)
 
 	for (int i = 0; i < services->count; i++) {
 		const struct service_move *service = &services->each[i];
-		const xmlNode *failure;
 
 		if (!goes_elsewhere(service) || !move_is_home(service))
 			continue;
@@ -290,13 +297,10 @@ static void report_early_returns(struct relocation *relocation)
 			relocate_record_problem(relocation, "cannot check the failover: %s", why);
 			return;
 		}
-		failure = history_next_failure(
-			history_node(xmlDocGetRootElement(cib), service->to), NULL);
-		if (failure)
+		if (has_failed_on_target(service, cib))
 			relocate_record_problem(relocation,
-				"'%s' is back on '%s', and '%s' has failed on '%s' (relevo status shows why)",
-				service->id, service->home, xml_get(failure->parent, "id"),
-				service->to);
+				"'%s' is back on '%s': it has failed on '%s' (relevo status shows why)",
+				service->id, service->home, service->to);
 		else if (!move_first_destination(service))
 			words_add(&untested, service->id);
 	}

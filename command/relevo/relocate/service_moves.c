@@ -95,8 +95,7 @@ void service_moves_begin(xmlDoc *reply, struct service_moves *ret)
 	find_kept_stopped(ret, reply);
 }
 
-/* An action may name a clone instance, such as "r1:0". */
-static bool is_named_by(const struct service_move *service, const char *name)
+bool move_is_named_by(const struct service_move *service, const char *name)
 {
 	char plain[256];
 
@@ -135,7 +134,8 @@ void service_moves_predict(struct service_moves *services, const xmlDoc *reply)
 			struct service_move *service = &services->each[i];
 			enum move_change change;
 
-			if (!*service->home || !is_named_by(service, xml_get(action, "resource")))
+			if (!*service->home ||
+				!move_is_named_by(service, xml_get(action, "resource")))
 				continue;
 			change = classify_action(service, action);
 			if (change != MOVE_NONE && change != service->change)

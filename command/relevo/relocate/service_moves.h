@@ -53,6 +53,9 @@ void service_moves_predict(struct service_moves *services, const xmlDoc *reply);
 /* Records where each service runs. A change is dated `when`, in ms of CLOCK_MONOTONIC. */
 void service_moves_update(struct service_moves *services, const xmlDoc *reply, long long when);
 
+/* True if an action's resource is the service, or one of its clone instances, such as "r1:0". */
+bool move_is_named_by(const struct service_move *service, const char *name);
+
 /* Where the service was last seen. */
 const char *move_current_place(const struct service_move *service);
 
