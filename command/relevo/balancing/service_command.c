@@ -10,7 +10,6 @@
 #include "base/file.h"
 #include "base/value.h"
 #include "cli/common.h"
-#include "cluster/activities/drain_state.h"
 #include "cluster/host_lookup.h"
 #include "remote/operation.h"
 #include "remote/plan_run.h"
@@ -344,15 +343,6 @@ static enum exit_code change(struct service *service, const struct words *change
 	return code == EXIT_OK ? converge(service, &plan, "changed") : code;
 }
 
-static enum exit_code check_drain(const struct service *service)
-{
-	struct words ids = { 0 };
-
-	for (int i = 0; i < service->present.addresses; i++)
-		words_add(&ids, xml_get(service->present.address[i], "id"));
-	return drain_check_removal(service->cluster->cib->doc, service->name, &ids);
-}
-
 static enum exit_code remove_service(struct service *service, const struct words *unused)
 {
 	const char *addresses = describe_list(service, SERVICE_ADDRESS);
@@ -361,8 +351,6 @@ static enum exit_code remove_service(struct service *service, const struct words
 		service->present.settings ? service_plan_removal(service, &plan) : EXIT_OK;
 
 	(void)unused;
-	if (code == EXIT_OK)
-		code = check_drain(service);
 	if (code != EXIT_OK)
 		return code;
 	plan.confirm = service->name;

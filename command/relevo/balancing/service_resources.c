@@ -7,6 +7,7 @@
 
 #include "cli/common.h"
 #include "cli/xml_edit.h"
+#include "cluster/activities/drain_state.h"
 #include "cluster/constraints.h"
 #include "cluster/node_status.h"
 #include "guest/cib_entries.h"
@@ -371,6 +372,8 @@ enum exit_code service_plan_deletion(
 
 	if (!ids.count)
 		return EXIT_OK;
+	if (drain_check_removal(service->cluster->cib->doc, service->name, &ids) != EXIT_OK)
+		return EXIT_REFUSED;
 	for (int i = 0; i < ids.count; i++) {
 		const xmlNode *primitive = cib_find_primitive(draft->cib, ids.word[i]);
 		xmlNode *resource =

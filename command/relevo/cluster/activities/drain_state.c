@@ -42,7 +42,7 @@ enum exit_code drain_check_removal(const xmlDoc *cib, const char *name, const st
 			"'%s' stays: it is the only service that the drain of '%s' has moved", name,
 			node);
 	cli_report(name,
-		"warning: its removal ends the drain that has moved it from %s, so new services can start there",
+		"warning: this ends the drain that has moved it from %s, so new services can start there",
 		node);
 	return EXIT_OK;
 }
