@@ -141,23 +141,6 @@ bool domain_service_is_watched(const struct domain_service *service)
 	return service->mode == DOMAIN_PROBE_WATCH && (service->probe || *service->scripts);
 }
 
-/* 0 if the state lacks the key. */
-static long long get_number(const struct state *state, const char *key)
-{
-	char text[24];
-
-	return state_get(state, key, text, sizeof(text)) ? strtoll(text, NULL, 10) : 0;
-}
-
-/* 0 removes the key. */
-static void set_number(struct state *state, const char *key, long long number)
-{
-	char text[24];
-
-	snprintf(text, sizeof(text), "%lld", number);
-	state_set(state, key, number ? text : NULL);
-}
-
 /* FNV-1a of all that defines the check; never 0. */
 static long long sum_check(const struct domain_service *service)
 {
@@ -182,7 +165,7 @@ static void note_failure(const char *name)
 	struct state state;
 
 	state_load(&state, name_failure(name, record));
-	set_number(&state, KEY_FAILED, deadline_now());
+	state_set_number(&state, KEY_FAILED, deadline_now());
 	state_save(&state);
 }
 
@@ -195,15 +178,15 @@ void domain_service_note_start(const struct domain_service *service, const char 
 	if (service->mode != DOMAIN_PROBE_WATCH)
 		return;
 	state_load(&state, name_failure(name, record));
-	failed = get_number(&state, KEY_FAILED);
+	failed = state_get_number(&state, KEY_FAILED);
 	state_remove(record);
 	if (state_load(&state, name) < 0)
 		return;
 	if (failed && deadline_now() - failed < RESTART_TIME)
-		set_number(&state, KEY_BOOT, 0);
+		state_set_number(&state, KEY_BOOT, 0);
 	else
-		set_number(&state, KEY_BOOT, deadline_now() + BOOT_TIME);
-	set_number(&state, KEY_SERVED, 0);
+		state_set_number(&state, KEY_BOOT, deadline_now() + BOOT_TIME);
+	state_set_number(&state, KEY_SERVED, 0);
 	state_save_changes(&state);
 }
 
@@ -217,8 +200,8 @@ void domain_service_send(struct domain *domain, const struct domain_service *ser
 	if (!domain_service_is_watched(service))
 		return;
 	state_load(&state, name);
-	boot_left = get_number(&state, KEY_BOOT) - deadline_now();
-	snprintf(note, sizeof(note), "%lld %lld", get_number(&state, KEY_SERVED),
+	boot_left = state_get_number(&state, KEY_BOOT) - deadline_now();
+	snprintf(note, sizeof(note), "%lld %lld", state_get_number(&state, KEY_SERVED),
 		boot_left > 0 ? boot_left : 0);
 	domain_ask_libvirt(domain, "put-note", note, deadline_within(deadline, NOTE_TIMEOUT), NULL);
 }
@@ -236,10 +219,10 @@ void domain_service_receive(struct domain *domain, const struct domain_service *
 			&note) != 0 ||
 		state_load(&state, name) < 0)
 		return;
-	set_number(&state, KEY_SERVED, strtoll(note.text, &rest, 10));
+	state_set_number(&state, KEY_SERVED, strtoll(note.text, &rest, 10));
 	boot_left = strtoll(rest, NULL, 10);
 	if (boot_left > 0 && boot_left <= BOOT_TIME)
-		set_number(&state, KEY_BOOT, deadline_now() + boot_left);
+		state_set_number(&state, KEY_BOOT, deadline_now() + boot_left);
 	state_save_changes(&state);
 }
 
@@ -261,8 +244,8 @@ static void note_answer(const struct domain_service *service, const char *name)
 		return;
 	state_set(&state, KEY, NULL);
 	if (domain_service_is_watched(service)) {
-		set_number(&state, KEY_SERVED, sum_check(service));
-		set_number(&state, KEY_BOOT, 0);
+		state_set_number(&state, KEY_SERVED, sum_check(service));
+		state_set_number(&state, KEY_BOOT, 0);
 	}
 	state_save_changes(&state);
 }
@@ -304,8 +287,8 @@ enum domain_service_result domain_check_service(struct domain *domain,
 		return DOMAIN_SERVICE_GOOD;
 	}
 	state_load(&state, name);
-	has_served = !is_watched || get_number(&state, KEY_SERVED) == sum_check(service);
-	if (!has_served && deadline_now() < get_number(&state, KEY_BOOT))
+	has_served = !is_watched || state_get_number(&state, KEY_SERVED) == sum_check(service);
+	if (!has_served && deadline_now() < state_get_number(&state, KEY_BOOT))
 		return DOMAIN_SERVICE_GOOD;
 	domain_remember(domain, NULL, name); /* the guest whose failures are counted */
 	state_load(&state, name);

@@ -295,28 +295,19 @@ enum domain_storage domain_storage_check(
 	return deadline_now() - since < STALL_MS ? DOMAIN_STORAGE_SLOW : DOMAIN_STORAGE_STALLED;
 }
 
-static long long get_instant(const struct state *state, const char *key)
-{
-	char text[24];
-
-	return state_get(state, key, text, sizeof(text)) ? strtoll(text, NULL, 10) : 0;
-}
-
 bool domain_storage_is_forfeited(const char *name, bool is_stalled, bool is_failing)
 {
 	long long now = deadline_now(), stalled, failing;
 	struct state state;
-	char text[24];
 
 	if (state_load(&state, name) < 0)
 		return false;
-	snprintf(text, sizeof(text), "%lld", now);
-	stalled = get_instant(&state, KEY_STALLED);
-	failing = get_instant(&state, KEY_FAILING);
+	stalled = state_get_number(&state, KEY_STALLED);
+	failing = state_get_number(&state, KEY_FAILING);
 	if (is_stalled)
-		state_set(&state, KEY_STALLED, text);
+		state_set_number(&state, KEY_STALLED, now);
 	if (!is_failing || !failing)
-		state_set(&state, KEY_FAILING, is_failing ? text : NULL);
+		state_set_number(&state, KEY_FAILING, is_failing ? now : 0);
 	state_save_changes(&state);
 	return is_failing && failing && stalled && failing - stalled < AFTER_STALL_MS &&
 	       now - failing >= FAILING_MS;

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
@@ -104,6 +105,21 @@ int state_set(struct state *state, const char *key, const char *value)
 	if (value)
 		snprintf(state->text + used, sizeof(state->text) - used, "%s=%s\n", key, value);
 	return 0;
+}
+
+long long state_get_number(const struct state *state, const char *key)
+{
+	char text[24];
+
+	return state_get(state, key, text, sizeof(text)) ? strtoll(text, NULL, 10) : 0;
+}
+
+int state_set_number(struct state *state, const char *key, long long number)
+{
+	char text[24];
+
+	snprintf(text, sizeof(text), "%lld", number);
+	return state_set(state, key, number ? text : NULL);
 }
 
 /* Writes the bytes of a new file and makes it the state; the descriptor is of `fresh`. */

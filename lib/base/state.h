@@ -38,6 +38,10 @@ char *state_get(const struct state *state, const char *key, char *value, size_t 
 /* Sets or, with a NULL value, removes a key. 0, -EINVAL (a line end in it) or -ENOSPC. */
 int state_set(struct state *state, const char *key, const char *value);
 
+/* The same for a number. A key that is missing counts as 0, and 0 removes the key. */
+long long state_get_number(const struct state *state, const char *key);
+int state_set_number(struct state *state, const char *key, long long number);
+
 /* Makes sure that STATE_DIR is there. 0 or -errno. */
 int state_make_folder(void);
 

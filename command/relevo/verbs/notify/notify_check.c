@@ -54,18 +54,6 @@ static void load_channel(struct channel_state *ret, enum channel channel)
 	state_load(&ret->state, arena_printf("notify-%s", channel_name(channel)));
 }
 
-static long long get_number(const struct channel_state *channel, const char *key)
-{
-	char value[24];
-
-	return state_get(&channel->state, key, value, sizeof(value)) ? strtoll(value, NULL, 10) : 0;
-}
-
-static void set_number(struct channel_state *channel, const char *key, long long value)
-{
-	state_set(&channel->state, key, value ? arena_printf("%lld", value) : NULL);
-}
-
 static const char *notice_property(const struct channel_state *channel)
 {
 	return arena_printf(NOTICE_SET "-%s", channel_name(channel->channel));
@@ -129,35 +117,35 @@ static struct notice read_last_notice(const struct check *check, struct channel_
 static enum event find_own_event(
 	const struct check *check, struct channel_state *channel, const struct notice *last)
 {
-	long long reported = get_number(channel, "isolation-reported");
+	long long reported = state_get_number(&channel->state, "isolation-reported");
 
-	if (check->is_isolated && !get_number(channel, "isolated-since"))
-		set_number(channel, "isolated-since", check->now);
+	if (check->is_isolated && !state_get_number(&channel->state, "isolated-since"))
+		state_set_number(&channel->state, "isolated-since", check->now);
 	if (check->is_isolated)
 		return llabs(check->now - reported) >= REMINDER_SECONDS ? EVENT_QUORUM_LOST
 									: EVENT_NONE;
 	if (reported && !last->health.lacks_redundancy &&
-		last->time < get_number(channel, "isolated-since"))
+		last->time < state_get_number(&channel->state, "isolated-since"))
 		return EVENT_QUORUM_RESTORED;
-	set_number(channel, "isolation-reported", 0);
-	set_number(channel, "isolated-since", 0);
+	state_set_number(&channel->state, "isolation-reported", 0);
+	state_set_number(&channel->state, "isolated-since", 0);
 	return EVENT_NONE;
 }
 
 static struct pending load_pending(const struct channel_state *channel)
 {
-	return (struct pending){ .event = (enum event)get_number(channel, "event"),
-		.notice_time = get_number(channel, "notice-time"),
-		.since = get_number(channel, "since"),
-		.ready_since = get_number(channel, "ready-since") };
+	return (struct pending){ .event = (enum event)state_get_number(&channel->state, "event"),
+		.notice_time = state_get_number(&channel->state, "notice-time"),
+		.since = state_get_number(&channel->state, "since"),
+		.ready_since = state_get_number(&channel->state, "ready-since") };
 }
 
 static void store_pending(struct channel_state *channel, struct pending pending)
 {
-	set_number(channel, "event", pending.event);
-	set_number(channel, "notice-time", pending.notice_time);
-	set_number(channel, "since", pending.since);
-	set_number(channel, "ready-since", pending.ready_since);
+	state_set_number(&channel->state, "event", pending.event);
+	state_set_number(&channel->state, "notice-time", pending.notice_time);
+	state_set_number(&channel->state, "since", pending.since);
+	state_set_number(&channel->state, "ready-since", pending.ready_since);
 }
 
 static void store_notice(struct channel_state *channel, const struct notice *notice)
@@ -177,8 +165,8 @@ static void record_delivery(const struct check *check, struct channel_state *cha
 
 	store_pending(channel, (struct pending){ 0 });
 	if (event == EVENT_QUORUM_LOST || event == EVENT_QUORUM_RESTORED) {
-		set_number(
-			channel, "isolation-reported", event == EVENT_QUORUM_LOST ? check->now : 0);
+		state_set_number(&channel->state, "isolation-reported",
+			event == EVENT_QUORUM_LOST ? check->now : 0);
 		return;
 	}
 	if (notice.health.fenced < last->health.fenced)
@@ -194,7 +182,7 @@ static void deliver(const struct check *check, struct channel_state *channel, en
 	const char *why = message_send(&message, check->config, channel->channel);
 	char line[256];
 
-	set_number(channel, "failed", why ? check->now : 0);
+	state_set_number(&channel->state, "failed", why ? check->now : 0);
 	state_set(&channel->state, "why", why ? plain_format(line, sizeof(line), why) : NULL);
 	if (why) {
 		cli_error(0, NULL, "cannot send \"%s\" by %s: %s", message.subject,
@@ -216,17 +204,17 @@ static void send_if_due(const struct check *check, struct channel_state *channel
 		check->is_isolated ? EVENT_NONE : event_find(&last, &health, check->now);
 	enum event event = shared != EVENT_NONE ? shared : own;
 	int rank = event == shared ? check->rank : 0;
-	long long failed = get_number(channel, "failed");
+	long long failed = state_get_number(&channel->state, "failed");
 	enum notify_action action;
 
 	if (!check->is_isolated)
-		set_number(channel, "had-quorum", 1);
+		state_set_number(&channel->state, "had-quorum", 1);
 	else if (check->query && !check->query->cluster.quorate)
-		health.has_lost_quorum = get_number(channel, "had-quorum");
+		health.has_lost_quorum = state_get_number(&channel->state, "had-quorum");
 	action = pending_decide(&pending, event, &last, &health, rank, check->now);
 	store_pending(channel, pending);
 	if (event == EVENT_NONE) {
-		set_number(channel, "failed", 0);
+		state_set_number(&channel->state, "failed", 0);
 		state_set(&channel->state, "why", NULL);
 	}
 	/* The health of an isolated node is unknown, not better. */
@@ -317,7 +305,7 @@ static void forget_pending_events(void)
 
 		load_channel(&channel, (enum channel)i);
 		store_pending(&channel, (struct pending){ 0 });
-		set_number(&channel, "had-quorum", 0);
+		state_set_number(&channel.state, "had-quorum", 0);
 		state_save_changes(&channel.state);
 	}
 }
