@@ -99,18 +99,8 @@ static bool save_state(struct domain *domain, const char *problem)
 	return r != 0;
 }
 
-/* Resumes a guest that is paused by an I/O error. How that ended, for the report. */
-static const char *resume_guest(struct domain *domain)
-{
-	struct deadline request = deadline_part(&call.deadline, REQUEST_PART);
-
-	domain_resume(domain, &request);
-	return domain->why;
-}
-
-/* True if only a restart can end the guest's I/O errors. `cause` is from resume_guest(). */
-static bool has_forfeited_storage(
-	struct domain *domain, enum domain_condition condition, const char *cause)
+/* True if only a restart can end the I/O errors of a guest that `has_failed_disk`. */
+static bool has_forfeited_storage(struct domain *domain, bool is_stalled, bool has_failed_disk)
 {
 	struct domain copy = *domain; /* whose reason is left alone */
 	bool is_failing;
@@ -118,30 +108,28 @@ static bool has_forfeited_storage(
 	if (!call.recurring || !guest.io_timeout)
 		return false;
 	is_failing =
-		condition == DOMAIN_IO_ERROR && cause && strstr(cause, " fails;") &&
-		!health_mark_is_set(HEALTH_MARK_EXCUSED, call.instance) &&
+		has_failed_disk && !health_mark_is_set(HEALTH_MARK_EXCUSED, call.instance) &&
 		domain_storage_check(&copy, call.state,
 			deadline_within_part(&call.deadline, REQUEST_PART)) == DOMAIN_STORAGE_WORKS;
-	return domain_storage_is_forfeited(call.state, condition == DOMAIN_STALLED, is_failing);
+	return domain_storage_is_forfeited(call.state, is_stalled, is_failing);
 }
 
 /* Reports the condition of a guest that is here. */
 static enum ocf report_condition(struct domain *domain, enum domain_condition condition)
 {
-	struct domain_verdict verdict =
-		domain_verdict(condition, call.recurring, guest.on_io_error);
-	bool has_cause = condition == DOMAIN_SILENT || condition == DOMAIN_DIVERTED ||
+	bool resumes = condition == DOMAIN_IO_ERROR && guest.on_io_error == DOMAIN_IO_RESUME;
+	bool has_cause = resumes || condition == DOMAIN_SILENT || condition == DOMAIN_DIVERTED ||
 			 condition == DOMAIN_MIRRORS_DUE || condition == DOMAIN_UNREPLICATED ||
 			 condition == DOMAIN_STALLED;
+	bool has_failed_disk = resumes && domain_resume(domain, deadline_within_part(&call.deadline,
+									REQUEST_PART));
 	const char *cause = has_cause ? domain->why : NULL;
+	struct domain_verdict verdict;
 	bool is_new;
 
-	if (condition == DOMAIN_IO_ERROR && guest.on_io_error == DOMAIN_IO_RESUME)
-		cause = resume_guest(domain);
-	if (has_forfeited_storage(domain, condition, cause))
-		verdict = (struct domain_verdict){ OCF_ERR_GENERIC,
-			"still gets I/O errors although its storage is back",
-			"NFS may have dropped its lock; only a restart helps" };
+	if (has_forfeited_storage(domain, condition == DOMAIN_STALLED, has_failed_disk))
+		condition = DOMAIN_FORFEITED;
+	verdict = domain_verdict(condition, call.recurring, guest.on_io_error);
 	call.idle = condition == DOMAIN_CRASHED || condition == DOMAIN_ENDED;
 	is_new = condition != DOMAIN_HALF_STARTED && save_state(domain, verdict.words);
 	return verdict.code == OCF_SUCCESS ? OCF_SUCCESS

@@ -51,6 +51,7 @@ enum domain_condition {
 	DOMAIN_FROZEN,       /* ... and it has not been continued for about 20 s */
 	DOMAIN_PAUSED,       /* by an administrator, until it is resumed */
 	DOMAIN_IO_ERROR,     /* paused, because its disk failed or is full */
+	DOMAIN_FORFEITED,    /* ... and only a restart can end those errors (not judged) */
 	DOMAIN_MIGRATING,    /* paused, because it is not all here, or not here any more */
 	DOMAIN_SUSPENDED,    /* by its own power management */
 	DOMAIN_CRASHED,

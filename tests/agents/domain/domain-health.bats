@@ -94,6 +94,45 @@ is_paused_by_error() {
 	until_true 10 "$DOMAIN" monitor
 }
 
+# Two monitors, a minute apart, find the guest paused by an error.
+after_a_minute_of_errors() { # CODE WORDS
+	until_true 20 is_paused_by_error
+	monitor_is 190
+	! grep -q ^failing= "$STATE_FILE" || pass_time failing 60
+	until_true 20 is_paused_by_error
+	monitor_is "$@"
+}
+
+note_stall() {
+	python3 -c 'import time; print(f"stalled={int(time.monotonic() * 1000)}")' >>"$STATE_FILE"
+}
+
+# A limit on the size of QEMU's files plays the lost lock: its writes fail, and those of others do not.
+@test "errors on storage that works fail the monitor after a minute, but only soon after a hang" {
+	export OCF_RESKEY_on_io_error=resume OCF_RESKEY_io_timeout=180s
+	guest_with "$WAIT$WRITE"
+	start_guest
+	pid=$(guest_pid)
+	setpriv --reuid "$(stat -c %u "/proc/$pid")" --regid "$(stat -c %g "/proc/$pid")" --clear-groups prlimit --pid "$pid" --fsize=0
+	release_guest
+	after_a_minute_of_errors 190 "the storage of hda fails; resumed"
+	note_stall
+	set_health_mark excused
+	after_a_minute_of_errors 190 "fails"
+	rm /run/relevo/excused-guest
+	after_a_minute_of_errors 1 "still gets I/O errors although its storage is back"
+	pass_time stalled 2000
+	after_a_minute_of_errors 190 "fails"
+}
+
+@test "storage that is full after a hang does not fail the monitor" {
+	export OCF_RESKEY_on_io_error=resume OCF_RESKEY_io_timeout=180s
+	guest_on_full_storage "$WRITE"
+	"$DOMAIN" start
+	note_stall
+	after_a_minute_of_errors 190 "is full"
+}
+
 @test "a stop does not wait for a guest that an I/O error pauses during its shutdown" {
 	guest_on_full_storage "$WAIT$WRITE"
 	start_guest
@@ -126,6 +165,7 @@ pose_on_hung_storage() {
 	pass_time waiting 10
 	monitor_is 190 "gets no answer from a disk, since 20"
 	reason_has "$mounted/disk"
+	grep -q ^stalled= "$STATE_FILE"
 	pass_time waiting 1000
 	OCF_RESKEY_probe=tcp://127.0.0.1:1 OCF_RESKEY_probe_failures=1 OCF_CHECK_LEVEL=20 monitor_is 190 "$mounted/disk"
 	[ "$(pgrep -cx domain)" = 1 ]
