@@ -99,37 +99,28 @@ static bool save_state(struct domain *domain, const char *problem)
 	return r != 0;
 }
 
-/* True if only a restart can end the I/O errors of a guest that `has_failed_disk`. */
-static bool has_forfeited_storage(struct domain *domain, bool is_stalled, bool has_failed_disk)
+/* Resumes a guest that is paused by an I/O error. How that ended, for the report. */
+static const char *resume_guest(struct domain *domain)
 {
-	struct domain copy = *domain; /* whose reason is left alone */
-	bool is_failing;
+	struct deadline request = deadline_part(&call.deadline, REQUEST_PART);
 
-	if (!call.recurring || !guest.io_timeout)
-		return false;
-	is_failing =
-		has_failed_disk && !health_mark_is_set(HEALTH_MARK_EXCUSED, call.instance) &&
-		domain_storage_check(&copy, call.state,
-			deadline_within_part(&call.deadline, REQUEST_PART)) == DOMAIN_STORAGE_WORKS;
-	return domain_storage_is_forfeited(call.state, is_stalled, is_failing);
+	domain_resume(domain, &request);
+	return domain->why;
 }
 
 /* Reports the condition of a guest that is here. */
 static enum ocf report_condition(struct domain *domain, enum domain_condition condition)
 {
-	bool resumes = condition == DOMAIN_IO_ERROR && guest.on_io_error == DOMAIN_IO_RESUME;
-	bool has_cause = resumes || condition == DOMAIN_SILENT || condition == DOMAIN_DIVERTED ||
+	struct domain_verdict verdict =
+		domain_verdict(condition, call.recurring, guest.on_io_error);
+	bool has_cause = condition == DOMAIN_SILENT || condition == DOMAIN_DIVERTED ||
 			 condition == DOMAIN_MIRRORS_DUE || condition == DOMAIN_UNREPLICATED ||
 			 condition == DOMAIN_STALLED;
-	bool has_failed_disk = resumes && domain_resume(domain, deadline_within_part(&call.deadline,
-									REQUEST_PART));
 	const char *cause = has_cause ? domain->why : NULL;
-	struct domain_verdict verdict;
 	bool is_new;
 
-	if (has_forfeited_storage(domain, condition == DOMAIN_STALLED, has_failed_disk))
-		condition = DOMAIN_FORFEITED;
-	verdict = domain_verdict(condition, call.recurring, guest.on_io_error);
+	if (condition == DOMAIN_IO_ERROR && guest.on_io_error == DOMAIN_IO_RESUME)
+		cause = resume_guest(domain);
 	call.idle = condition == DOMAIN_CRASHED || condition == DOMAIN_ENDED;
 	is_new = condition != DOMAIN_HALF_STARTED && save_state(domain, verdict.words);
 	return verdict.code == OCF_SUCCESS ? OCF_SUCCESS
@@ -200,6 +191,14 @@ static bool is_stalled(struct domain *domain)
 	return storage == DOMAIN_STORAGE_STALLED || (storage == DOMAIN_STORAGE_SLOW && had_problem);
 }
 
+static bool has_forfeited_storage(const struct domain *domain, enum domain_condition condition)
+{
+	return call.recurring && guest.io_timeout && condition == DOMAIN_IO_ERROR &&
+	       guest.on_io_error == DOMAIN_IO_RESUME &&
+	       domain_storage_is_forfeited(
+		       domain, call.state, deadline_within_part(&call.deadline, REQUEST_PART));
+}
+
 /*
  * The stop after a failed monitor would wait for hung storage, and get this node fenced. So a guest
  * that has failed on such storage waits, too, and the health check decides whether it is given up.
@@ -245,6 +244,8 @@ static enum ocf check_guest(struct domain *domain)
 
 	if (condition == DOMAIN_RUNNING)
 		condition = domain_get_condition(domain, call.check_level >= 10, &request);
+	if (has_forfeited_storage(domain, condition))
+		condition = DOMAIN_FORFEITED;
 	if (domain_may_serve(condition) ? is_stalled(domain)
 					: has_failed_on_hung_storage(domain, condition))
 		condition = DOMAIN_STALLED;

@@ -147,20 +147,14 @@ int domain_await_start(struct domain *domain, const struct deadline *deadline)
 	return r;
 }
 
-bool domain_resume(struct domain *domain, const struct deadline *deadline)
+int domain_resume(struct domain *domain, const struct deadline *deadline)
 {
-	char disk[33], error[16];
 	struct answer answer;
+	int r = domain_ask_libvirt(domain, "resume", "", deadline, &answer);
 
-	if (domain_ask_libvirt(domain, "resume", "", deadline, &answer) != 0)
-		return false;
-	if (sscanf(answer.text, "%15s %32s", error, disk) != 2) {
+	if (r == 0)
 		domain_fail(domain, 0, "%s", answer.text);
-		return false;
-	}
-	domain_fail(domain, 0, "the storage of %s %s; resumed", disk,
-		strcmp(error, "full") == 0 ? "is full" : "fails");
-	return strcmp(error, "failed") == 0;
+	return r == 1 ? -ENOENT : r;
 }
 
 /* Asks a guest of Xen to shut down without libvirt. ACPI works through libvirt only. */

@@ -29,11 +29,8 @@ enum domain_refusal {
  */
 int domain_await_start(struct domain *domain, const struct deadline *deadline);
 
-/*
- * Resumes a guest that is paused. `why` then names the disk that was full or had failed, or says
- * what went wrong. True if the guest was resumed after a disk had failed.
- */
-bool domain_resume(struct domain *domain, const struct deadline *deadline);
+/* Resumes a guest that is paused. `why` then names the disk that was full or had failed. */
+int domain_resume(struct domain *domain, const struct deadline *deadline);
 
 /* Waits until the guest has ended; -ETIMEDOUT if it has not. */
 int domain_await_end(struct domain *domain, const struct deadline *deadline);

@@ -12,11 +12,13 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/sysmacros.h>
 #include <sys/vfs.h>
 #include <syslog.h>
 #include <unistd.h>
 
+#include "base/cleanup.h"
 #include "base/file.h"
 #include "base/log.h"
 #include "base/parallel.h"
@@ -29,11 +31,9 @@
 /* In the state: when a check first found a disk waiting, its completed requests, and its path. */
 #define KEY "waiting"
 
-/* When a monitor last found a stall, and since when the guest fails on storage that works. */
-#define KEY_STALLED    "stalled"
-#define KEY_FAILING    "failing"
-#define FAILING_MS     60000
-#define AFTER_STALL_MS 900000
+#ifndef SYS_pidfd_getfd
+#define SYS_pidfd_getfd 438
+#endif
 
 #define XEN_BACKENDS "/sys/bus/xen-backend/devices"
 
@@ -45,6 +45,12 @@
 
 /* The file that a child accesses. */
 static const char *child_path;
+
+/* What the child of domain_storage_is_forfeited() works on. */
+static struct {
+	pid_t pid;
+	struct domain_disks disks;
+} comparing;
 
 /* What the children of domain_storage_await_writes() work on. */
 static struct {
@@ -148,7 +154,7 @@ void domain_storage_list(const struct domain *domain, const char *store, struct 
 	if (!directory)
 		return;
 	while ((entry = readdir(directory))) {
-		struct domain_disk disk = { 0 };
+		struct domain_disk disk = { .descriptor = (int)strtol(entry->d_name, NULL, 10) };
 		char file[PATH_MAX];
 
 		snprintf(file, sizeof(file), "%s/%s%s", path, entry->d_name,
@@ -211,32 +217,52 @@ static int open_regular(int flags)
 	return open(child_path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | flags);
 }
 
+/* In a child. A server that squashes root still admits QEMU's user. */
+static int open_as_root_or_user(int flags, const struct domain_user *user)
+{
+	int fd = open_regular(flags);
+
+	if (fd >= 0 || errno != EACCES)
+		return fd;
+	if (setgroups(user->group_count, user->groups) == 0 && setegid(user->gid) == 0 &&
+		seteuid(user->uid) == 0)
+		return open_regular(flags);
+	errno = EACCES;
+	return -1;
+}
+
+/* 0 or an errno value. */
+static int read_first_block(int fd)
+{
+	static _Alignas(BLOCK_SIZE) char block[BLOCK_SIZE];
+
+	return pread(fd, block, sizeof(block), 0) < 0 ? errno : 0;
+}
+
 /* In a child. */
 static void read_block(int number, void *ret_has_failed)
 {
-	static _Alignas(BLOCK_SIZE) char block[BLOCK_SIZE];
 	int fd = open_regular(O_DIRECT);
 
 	(void)number;
-	*(bool *)ret_has_failed = (fd < 0 || read(fd, block, sizeof(block)) < 0) &&
-				  disk_has_failed(child_path, errno);
+	*(bool *)ret_has_failed =
+		disk_has_failed(child_path, fd < 0 ? errno : read_first_block(fd));
 }
 
-/* 0, 1 if the read has failed, or -errno as parallel_guarded(). */
-static int read_file(const char *path, const char *name, const struct deadline *deadline)
+/* Runs `work` in the one child that reads files. Its result, or -errno as parallel_guarded(). */
+static int ask_reader(void (*work)(int number, void *ret_result), const char *name,
+	const struct deadline *deadline)
 {
 	char guard[NAME_MAX];
 	const char *const guards[] = { guard };
-	bool has_failed;
+	bool result;
 	int error, r;
 
 	snprintf(guard, sizeof(guard), "%s.reader", name);
-	child_path = path;
-	r = parallel_guarded(
-		read_block, 1, &has_failed, sizeof(has_failed), guards, &error, deadline);
+	r = parallel_guarded(work, 1, &result, sizeof(result), guards, &error, deadline);
 	if (r < 0 || error < 0)
 		return r < 0 ? r : error;
-	return has_failed;
+	return result;
 }
 
 /*
@@ -257,7 +283,8 @@ static const char *find_waiting(const struct domain_disks *disks, const char *su
 			continue;
 		}
 		*ret_completed = 0;
-		r = read_file(disk->path, name, &slice);
+		child_path = disk->path;
+		r = ask_reader(read_block, name, &slice);
 		if (r == -EBUSY && *suspect)
 			return suspect;
 		if (r == 1 || r == -ETIMEDOUT || r == -EBUSY)
@@ -295,22 +322,45 @@ enum domain_storage domain_storage_check(
 	return deadline_now() - since < STALL_MS ? DOMAIN_STORAGE_SLOW : DOMAIN_STORAGE_STALLED;
 }
 
-bool domain_storage_is_forfeited(const char *name, bool is_stalled, bool is_failing)
+/*
+ * The new descriptor is read first, because a child that hangs with QEMU's would keep QEMU's lock.
+ * Both are read twice, so that a fault that begins or ends meanwhile proves nothing.
+ */
+static bool fails_only_for_qemu(const struct domain_disk *disk, int process)
 {
-	long long now = deadline_now(), stalled, failing;
-	struct state state;
+	auto_close int fresh = -1, own = -1;
 
-	if (state_load(&state, name) < 0)
+	child_path = disk->path;
+	fresh = open_as_root_or_user(O_DIRECT, &comparing.disks.user);
+	if (fresh < 0 || read_first_block(fresh) != 0 || seteuid(getuid()) < 0)
 		return false;
-	stalled = state_get_number(&state, KEY_STALLED);
-	failing = state_get_number(&state, KEY_FAILING);
-	if (is_stalled)
-		state_set_number(&state, KEY_STALLED, now);
-	if (!is_failing || !failing)
-		state_set_number(&state, KEY_FAILING, is_failing ? now : 0);
-	state_save_changes(&state);
-	return is_failing && failing && stalled && failing - stalled < AFTER_STALL_MS &&
-	       now - failing >= FAILING_MS;
+	own = (int)syscall(SYS_pidfd_getfd, process, disk->descriptor, 0);
+	return own >= 0 && read_first_block(own) == EIO && read_first_block(fresh) == 0 &&
+	       read_first_block(own) == EIO;
+}
+
+/* In a child. */
+static void compare_descriptors(int number, void *ret_is_forfeited)
+{
+	int process = (int)syscall(SYS_pidfd_open, comparing.pid, 0);
+	const struct domain_disks *disks = &comparing.disks;
+	bool found = false;
+
+	(void)number;
+	for (size_t i = 0; i < disks->count && process >= 0 && !found; i++)
+		found = !disks->disk[i].device && fails_only_for_qemu(&disks->disk[i], process);
+	*(bool *)ret_is_forfeited = found;
+}
+
+bool domain_storage_is_forfeited(
+	const struct domain *domain, const char *name, const struct deadline *deadline)
+{
+	struct deadline slice = deadline_slice(deadline, CHECK_MS);
+
+	comparing.pid = domain->process.pid;
+	comparing.disks.count = 0;
+	domain_storage_list(domain, NULL, &comparing.disks);
+	return ask_reader(compare_descriptors, name, &slice) == 1;
 }
 
 static bool is_local(int fd)
@@ -324,23 +374,16 @@ static bool is_local(int fd)
 }
 
 /*
- * On NFS a buffered read waits for all direct I/O, and fsync for the page cache. A server that
- * squashes root still admits QEMU's user. False if neither may open the file.
+ * On NFS a buffered read waits for all direct I/O, and fsync for the page cache. False if neither
+ * root nor QEMU's user may open the file.
  */
 static bool drain_file(const char *path)
 {
-	const struct domain_user *user = draining.user;
 	char byte;
 	int fd;
 
 	child_path = path;
-	fd = open_regular(0);
-	if (fd < 0 && errno == EACCES) {
-		if (setgroups(user->group_count, user->groups) < 0 || setegid(user->gid) < 0 ||
-			seteuid(user->uid) < 0)
-			return false;
-		fd = open_regular(0);
-	}
+	fd = open_as_root_or_user(0, draining.user);
 	if (fd < 0)
 		return errno != EACCES;
 	if (draining.with_local || !is_local(fd)) {
@@ -367,13 +410,12 @@ static unsigned long long count_writes_in_flight(dev_t device)
  */
 static void drain_device(const struct domain_disk *disk)
 {
-	static _Alignas(BLOCK_SIZE) char block[BLOCK_SIZE];
 	int fd = open(disk->path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_DIRECT);
 	unsigned long long pending, before, now;
 
 	if (fd >= 0) {
 		fsync(fd);
-		(void)!read(fd, block, sizeof(block));
+		read_first_block(fd);
 		close(fd);
 	}
 	is_busy(disk->device, &before);

@@ -22,7 +22,8 @@ struct domain_disks {
 	size_t count;
 	struct domain_disk {
 		char path[1024];
-		dev_t device; /* 0 for a file */
+		dev_t device;   /* 0 for a file */
+		int descriptor; /* in QEMU */
 		bool is_written;
 	} disk[DOMAIN_DISKS_MAX];
 	struct domain_user { /* QEMU's */
@@ -49,11 +50,11 @@ enum domain_storage domain_storage_check(
 	struct domain *domain, const char *name, const struct deadline *deadline);
 
 /*
- * After a hang longer than its lease, an NFS server has dropped QEMU's lock, and QEMU gets errors
- * until it is restarted. Each monitor says whether the guest `is_stalled`, or `is_failing` although
- * its storage works. True once the latter has lasted a minute, and began soon after a stall.
+ * True if QEMU's own descriptor of a file gives errors, and a new one does not. So it is once an
+ * NFS server has dropped QEMU's lock, and only a restart helps. It needs Linux 5.6.
  */
-bool domain_storage_is_forfeited(const char *name, bool is_stalled, bool is_failing);
+bool domain_storage_is_forfeited(
+	const struct domain *domain, const char *name, const struct deadline *deadline);
 
 /*
  * After QEMU was ended by force, and its mirrors and volumes were released: waits until the kernel

@@ -82,24 +82,20 @@ static int do_state(virDomainPtr domain, const struct virt_request *request)
 	return helper_answer(0, "%s", state_name(state));
 }
 
-/*
- * Answers "full DISK", "failed DISK" or, if no disk had an error, "resumed". QEMU forgets the
- * errors of its disks when it resumes, so they are read first.
- */
+/* QEMU forgets the errors of its disks when it resumes, so they are read first. */
 static int do_resume(virDomainPtr domain, const struct virt_request *request)
 {
 	virDomainDiskError error = { 0 };
-	char cause[128] = "resumed";
+	char cause[128] = "";
 
 	(void)request;
 	if (virDomainGetDiskErrors(domain, &error, 1, 0) > 0)
-		snprintf(cause, sizeof(cause), "%s %.32s",
-			error.error == VIR_DOMAIN_DISK_ERROR_NO_SPACE ? "full" : "failed",
-			error.disk);
+		snprintf(cause, sizeof(cause), "the storage of %.32s %s; ", error.disk,
+			error.error == VIR_DOMAIN_DISK_ERROR_NO_SPACE ? "is full" : "fails");
 	free(error.disk);
 	if (virDomainResume(domain) < 0)
 		return virt_answer_error();
-	return helper_answer(0, "%s", cause);
+	return helper_answer(0, "%sresumed", cause);
 }
 
 /* Attaches the argument, which needs no XML escapes, to the running guest. It migrates with it. */

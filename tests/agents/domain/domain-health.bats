@@ -30,6 +30,7 @@ setup() {
 
 teardown() {
 	[ -z "${hungfs-}" ] || kill_and_wait -KILL --pid "$hungfs" || true
+	[ -z "${lapsefs-}" ] || kill_and_wait -KILL --pid "$lapsefs" || true
 	[ -z "${server-}" ] || kill_and_wait -KILL --pid "$server" || true
 	kill_guest || true
 	until_true 20 sh -c '! virsh -c qemu:///system list --name | grep -q .'
@@ -94,43 +95,27 @@ is_paused_by_error() {
 	until_true 10 "$DOMAIN" monitor
 }
 
-# Two monitors, a minute apart, find the guest paused by an error.
-after_a_minute_of_errors() { # CODE WORDS
-	until_true 20 is_paused_by_error
-	monitor_is 190
-	! grep -q ^failing= "$STATE_FILE" || pass_time failing 60
-	until_true 20 is_paused_by_error
-	monitor_is "$@"
-}
-
-note_stall() {
-	python3 -c 'import time; print(f"stalled={int(time.monotonic() * 1000)}")' >>"$STATE_FILE"
-}
-
-# A limit on the size of QEMU's files plays the lost lock: its writes fail, and those of others do not.
-@test "errors on storage that works fail the monitor after a minute, but only soon after a hang" {
+# partial-failures-nfs has the real server.
+@test "an I/O error fails the monitor only if the file works for others than QEMU, as after a lost NFS lock" {
 	export OCF_RESKEY_on_io_error=resume OCF_RESKEY_io_timeout=180s
-	guest_with "$WAIT$WRITE"
-	start_guest
-	pid=$(guest_pid)
-	setpriv --reuid "$(stat -c %u "/proc/$pid")" --regid "$(stat -c %g "/proc/$pid")" --clear-groups prlimit --pid "$pid" --fsize=0
-	release_guest
-	after_a_minute_of_errors 190 "the storage of hda fails; resumed"
-	note_stall
-	set_health_mark excused
-	after_a_minute_of_errors 190 "fails"
-	rm /run/relevo/excused-guest
-	after_a_minute_of_errors 1 "still gets I/O errors although its storage is back"
-	pass_time stalled 2000
-	after_a_minute_of_errors 190 "fails"
-}
-
-@test "storage that is full after a hang does not fail the monitor" {
-	export OCF_RESKEY_on_io_error=resume OCF_RESKEY_io_timeout=180s
-	guest_on_full_storage "$WRITE"
+	guest_with "$WRITE"
+	sed -i "s|'$disk'/>|'$mounted/disk'><seclabel model='dac' relabel='no'/></source>|" "$OCF_RESKEY_config"
+	echo writes >"$disk.fault"
+	"$ROOT/build/fakes/lapsefs" "$disk" -f -o allow_other "$mounted" 3>&- &
+	lapsefs=$!
+	until_true 20 mountpoint -q "$mounted"
 	"$DOMAIN" start
-	note_stall
-	after_a_minute_of_errors 190 "is full"
+	for fault in writes all; do
+		echo $fault >"$disk.fault"
+		until_true 20 is_paused_by_error
+		monitor_is 190 "the storage of hda fails"
+	done
+	echo lapsed >"$disk.fault"
+	until_true 20 is_paused_by_error
+	monitor_is 1 "still gets I/O errors although its storage is back"
+	"$DOMAIN" stop
+	"$DOMAIN" start
+	monitor_is 0
 }
 
 @test "a stop does not wait for a guest that an I/O error pauses during its shutdown" {
@@ -165,7 +150,6 @@ pose_on_hung_storage() {
 	pass_time waiting 10
 	monitor_is 190 "gets no answer from a disk, since 20"
 	reason_has "$mounted/disk"
-	grep -q ^stalled= "$STATE_FILE"
 	pass_time waiting 1000
 	OCF_RESKEY_probe=tcp://127.0.0.1:1 OCF_RESKEY_probe_failures=1 OCF_CHECK_LEVEL=20 monitor_is 190 "$mounted/disk"
 	[ "$(pgrep -cx domain)" = 1 ]
