@@ -31,6 +31,9 @@
 /* In the state: when a check first found a disk waiting, its completed requests, and its path. */
 #define KEY "waiting"
 
+/* In the state: since when QEMU's own descriptor of a file has failed. */
+#define KEY_FORFEITED "forfeited"
+
 #ifndef SYS_pidfd_getfd
 #define SYS_pidfd_getfd 438
 #endif
@@ -324,7 +327,8 @@ enum domain_storage domain_storage_check(
 
 /*
  * The new descriptor is read first, because a child that hangs with QEMU's would keep QEMU's lock.
- * Both are read twice, so that a fault that begins or ends meanwhile proves nothing.
+ * Both are read twice, so that a fault that begins or ends meanwhile proves nothing. A cached file,
+ * such as a CD image, is not the one that has paused the guest.
  */
 static bool fails_only_for_qemu(const struct domain_disk *disk, int process)
 {
@@ -335,8 +339,11 @@ static bool fails_only_for_qemu(const struct domain_disk *disk, int process)
 	if (fresh < 0 || read_first_block(fresh) != 0 || seteuid(getuid()) < 0)
 		return false;
 	own = (int)syscall(SYS_pidfd_getfd, process, disk->descriptor, 0);
-	return own >= 0 && read_first_block(own) == EIO && read_first_block(fresh) == 0 &&
-	       read_first_block(own) == EIO;
+	if (own < 0 && errno != EBADF)
+		log_line(LOG_WARNING, "cannot check whether QEMU has lost its lock on '%s': %s",
+			disk->path, strerror(errno));
+	return own >= 0 && (fcntl(own, F_GETFL) & O_DIRECT) && read_first_block(own) == EIO &&
+	       read_first_block(fresh) == 0 && read_first_block(own) == EIO;
 }
 
 /* In a child. */
@@ -355,12 +362,21 @@ static void compare_descriptors(int number, void *ret_is_forfeited)
 bool domain_storage_is_forfeited(
 	const struct domain *domain, const char *name, const struct deadline *deadline)
 {
-	struct deadline slice = deadline_slice(deadline, CHECK_MS);
+	long long now = deadline_now(), since;
+	struct state state;
+	bool found;
 
 	comparing.pid = domain->process.pid;
 	comparing.disks.count = 0;
 	domain_storage_list(domain, NULL, &comparing.disks);
-	return ask_reader(compare_descriptors, name, &slice) == 1;
+	found = ask_reader(compare_descriptors, name, deadline) == 1;
+	if (state_load(&state, name) < 0)
+		return false;
+	since = state_get_number(&state, KEY_FORFEITED);
+	if (!found || !since)
+		state_set_number(&state, KEY_FORFEITED, found ? now : 0);
+	state_save_changes(&state);
+	return found && since && now - since >= STALL_MS;
 }
 
 static bool is_local(int fd)

@@ -51,7 +51,9 @@ enum domain_storage domain_storage_check(
 
 /*
  * True if QEMU's own descriptor of a file gives errors, and a new one does not. So it is once an
- * NFS server has dropped QEMU's lock, and only a restart helps. It needs Linux 5.6.
+ * NFS server has dropped QEMU's lock, and only a restart helps. An earlier check must have found
+ * the same several seconds ago, because the stop would fail on a server that is back only for a
+ * moment.
  */
 bool domain_storage_is_forfeited(
 	const struct domain *domain, const char *name, const struct deadline *deadline);

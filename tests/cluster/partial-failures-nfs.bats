@@ -58,7 +58,7 @@ load ../support/partial-failures.bash
 	on d "info=\$(grep -lF '\"$NETWORK.$(tr ab 12 <<<"$host"):' /proc/fs/nfsd/clients/*/info); echo expire >\${info%info}ctl"
 	repair
 	restarts g1 '[ab]' 240
-	within 10 log_names g1 'its storage is back'
+	log_names g1 'its storage is back'
 	nobody_is_fenced
 }
 

@@ -98,7 +98,7 @@ is_paused_by_error() {
 # partial-failures-nfs has the real server.
 @test "an I/O error fails the monitor only if the file works for others than QEMU, as after a lost NFS lock" {
 	export OCF_RESKEY_on_io_error=resume OCF_RESKEY_io_timeout=180s
-	guest_with "$WRITE"
+	cache=" cache='none'" guest_with "$WRITE"
 	sed -i "s|'$disk'/>|'$mounted/disk'><seclabel model='dac' relabel='no'/></source>|" "$OCF_RESKEY_config"
 	echo writes >"$disk.fault"
 	"$ROOT/build/fakes/lapsefs" "$disk" -f -o allow_other "$mounted" 3>&- &
@@ -109,8 +109,12 @@ is_paused_by_error() {
 		echo $fault >"$disk.fault"
 		until_true 20 is_paused_by_error
 		monitor_is 190 "the storage of hda fails"
+		run -1 grep ^forfeited= "$STATE_FILE"
 	done
 	echo lapsed >"$disk.fault"
+	until_true 20 is_paused_by_error
+	monitor_is 190
+	pass_time forfeited 10
 	until_true 20 is_paused_by_error
 	monitor_is 1 "still gets I/O errors although its storage is back"
 	"$DOMAIN" stop
