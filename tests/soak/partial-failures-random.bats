@@ -69,10 +69,13 @@ prepare() {
 }
 
 play() { # FAULT one|idle|all VM SECONDS
-	local node nodes vm
+	local node nodes vm hangs=
 	nodes=$(host_of "$3")
 	[ "$2" != idle ] || nodes=$(other "$nodes")
 	[ "$2" != all ] || nodes='a b'
+	[ "$1" != hang_storage ] || hangs=1
+	# The LUN and the export are on the uplink's network, so they hang for the VMs of a host that is cut off.
+	[[ $1:$2 != cut_uplink:one || " $(host_of g2) $(host_of g3) " != *" $nodes "* ]] || hangs=1
 	begin "${VMS[@]}" www
 	for node in $nodes; do
 		"$1" "$node" "$3"
@@ -85,7 +88,7 @@ play() { # FAULT one|idle|all VM SECONDS
 	await_trust
 	[ "$2" != all ] || nothing_happens
 	[ "$2" != idle ] || stays "$3"
-	[ "$1" = hang_storage ] || nobody_is_fenced
+	[ -n "$hangs" ] || nobody_is_fenced
 	no_write_is_lost "${VMS[@]}"
 	python3 -SB "$TESTS/soak/silence.py" "$STATE/log/c/status-calls" "$STATE"/log/client/*.uses
 }
