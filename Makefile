@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # relevo: finds the programs, builds everything under build/, tests, demo, install.
 
-VERSION := 0.36.0
+VERSION := 0.37.0
 B       ?= build
 PREFIX  ?= /usr
 DESTDIR ?=
@@ -27,10 +27,10 @@ quiet := $(if $(V),,@)
 say   := @$(if $(V),: ,echo ' ')
 
 WARN := -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wformat=2 -Wwrite-strings
-PKGS := libmnl libvirt libxml-2.0 hwloc libquorum libvotequorum libcmap libcpg libqb libfreeipmi jansson nettle
+PKGS := libmnl libvirt libxml-2.0 hwloc libquorum libvotequorum libcmap libcpg libqb libfreeipmi libcurl jansson nettle
 
 # Debian's package with the headers of one of those.
-package_of = $(patsubst libxml-2.0%,libxml2%,$(patsubst libnettle%,nettle%,lib$(1:lib%=%)-dev))
+package_of = $(patsubst libxml-2.0%,libxml2%,$(patsubst libnettle%,nettle%,$(patsubst libcurl%,libcurl4-openssl%,lib$(1:lib%=%)-dev)))
 
 # Who names the libraries by hand needs no pkg-config.
 by_hand := $(filter command environment,$(origin LDLIBS))

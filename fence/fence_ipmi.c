@@ -114,17 +114,7 @@ static const struct param params[] = {
 			   "login_timeout and shell_timeout.",
 		.text = "This starts the next fencing level sooner. A slow BMC keeps its time.",
 	},
-	{
-		.name = "dump_wait",
-		.ms = &fencing_settings.dump_wait,
-		.max = 3600000,
-		.fallback = "30",
-		.scope = FENCING_MINOR,
-		.summary =
-			"With diag from Pacemaker's fencer: how long the node may write its crash "
-			"dump before it is powered off.",
-		.text = "The fencer's timeout must be longer.",
-	},
+	FENCING_DUMP_WAIT,
 	{
 		.name = "method",
 		.letter = 'm',
@@ -220,6 +210,27 @@ static int set(
 	return ask_bmc(on ? "on" : "off", deadline, &said, answer);
 }
 
+static int validate(const struct deadline *deadline, struct fence_answer *answer)
+{
+	const char *level = privileges[bmc.privilege];
+
+	(void)deadline;
+	if (strcmp(level, "user") != 0 && strcmp(level, "callback") != 0)
+		return 0;
+	snprintf(answer->text, sizeof(answer->text),
+		"privlvl=%s may not switch the power: set operator or administrator", level);
+	return -EPERM;
+}
+
+static int monitor(const struct deadline *deadline, struct fence_answer *answer)
+{
+	int r = validate(deadline, answer);
+
+	if (r == 0)
+		r = state(NULL, deadline, answer);
+	return r < 0 ? r : 0;
+}
+
 /* Longer ones no BMC can have, though some take them on their web page. */
 static void check_length(
 	struct param_fault *fault, const char *name, const char *value, size_t most)
@@ -279,7 +290,9 @@ static const struct fence_agent agent = {
 	.state = state,
 	.set = set,
 	.dump = dump,
+	.monitor = monitor,
 	.check = check,
+	.validate = validate,
 	.describe = describe,
 };
 

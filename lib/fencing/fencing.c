@@ -426,10 +426,24 @@ static int do_list(const struct fence_agent *agent, fence_each *each, bool with_
 	return standard_output_is_written() ? DONE : FAILED;
 }
 
+/* An action that a function of the agent performs alone. */
+static int do_own(const struct fence_agent *agent,
+	int (*perform)(const struct deadline *deadline, struct fence_answer *answer))
+{
+	struct deadline deadline = fencing_deadline();
+
+	if (perform(&deadline, &self.plugs.answer) < 0)
+		return fencing_fail(
+			agent, true, 0, NULL, "cannot use the device: %s", device_reason());
+	return standard_output_is_written() ? DONE : FAILED;
+}
+
 static int do_monitor(const struct fence_agent *agent)
 {
 	int power;
 
+	if (agent->monitor)
+		return do_own(agent, agent->monitor);
 	if (agent->list)
 		return do_list(agent, ignore_plug, false);
 	power = fencing_read(&self.plugs);
@@ -458,6 +472,8 @@ static int perform_on_device(const struct fence_agent *agent, const char *action
 		return do_status(agent);
 	if (same_action(action, "monitor"))
 		return do_monitor(agent);
+	if (same_action(action, "identify"))
+		return do_own(agent, agent->identify);
 	return do_list(agent, print_plug, same_action(action, "list-status"));
 }
 

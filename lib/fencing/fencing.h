@@ -36,7 +36,8 @@ struct fence_agent {
 	const char *example; /* for the manual page: NAME=VALUE as a user would set them */
 	/* The program's own parameters; each replaces the common one of the same name. */
 	const struct param *params;
-	bool login; /* the device is reached by ip, username and password */
+	bool login;            /* the device is reached by ip, username and password */
+	bool off_may_be_stale; /* so a plug that reads as off gets the command all the same */
 	/* Pairs of letters for the command line: another one, and that of the parameter it sets. */
 	const char *letters;
 
@@ -50,6 +51,11 @@ struct fence_agent {
 	/* Has the node write a crash dump: 0 once the device has taken the command; -errno. NULL:
 	 * the device cannot, and there is no action diag. */
 	int (*dump)(const char *plug, const struct deadline *deadline, struct fence_answer *answer);
+	/* The action monitor, if it has more to check than a reading: 0 or -errno. May be NULL. */
+	int (*monitor)(const struct deadline *deadline, struct fence_answer *answer);
+	/* Prints lines name=value about the device: 0 or -errno. NULL: there is no action identify.
+	 */
+	int (*identify)(const struct deadline *deadline, struct fence_answer *answer);
 	/* True if a node that a reboot has switched off starts by itself. NULL: it does not. */
 	bool (*comes_back)(void);
 	/* Calls `each` for every plug. 0 or -errno. NULL: the device has only one plug. */
@@ -112,6 +118,17 @@ struct fencing_unused {
 	{                                                                                          \
 		.name = option, .flag = &fencing_unused.flag, .fallback = "false",                 \
 		.scope = FENCING_MINOR, .summary = why, ##__VA_ARGS__                              \
+	}
+
+/* The row of an agent with the action diag. */
+#define FENCING_DUMP_WAIT                                                                           \
+	{                                                                                           \
+		.name = "dump_wait", .ms = &fencing_settings.dump_wait, .max = 3600000,             \
+		.fallback = "30", .scope = FENCING_MINOR,                                           \
+		.summary =                                                                          \
+			"With diag from Pacemaker's fencer: how long the node may write its crash " \
+			"dump before it is powered off.",                                           \
+		.text = "The fencer's timeout must be longer."                                      \
 	}
 
 extern struct fencing_settings fencing_settings;

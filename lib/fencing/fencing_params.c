@@ -319,7 +319,9 @@ const char *fencing_action(const struct fence_agent *agent, int index)
 
 	if (index < count)
 		return names[index];
-	return index == count && agent->dump ? "diag" : NULL;
+	if (agent->dump && index == count++)
+		return "diag";
+	return agent->identify && index == count ? "identify" : NULL;
 }
 
 static const char *content_type(const struct param *row)

@@ -272,7 +272,7 @@ void metadata_examples(const char *lines, FILE *to)
 void metadata_see_also(const char *self, FILE *to)
 {
 	static const char *const pages[] = { "ocf_relevo_vip(7)", "ocf_relevo_domain(7)",
-		"ocf_relevo_mirror(7)", "ocf_relevo_balancer(7)", "fence_ipmi(8)",
+		"ocf_relevo_mirror(7)", "ocf_relevo_balancer(7)", "fence_ipmi(8)", "fence_bmc(8)",
 		"fence_domain(8)", "fence_pill(8)", "fence_ring(8)", "ringd(8)",
 		"relevo-quorumd(8)", "relevo-tiebreak(8)", "mirror-fence-peer(8)", "relevo(8)" };
 

@@ -25,7 +25,7 @@ package=$1
 case $package in
 relevo | relevo-agents)
 	has_agents=true
-	agents='vip balancer mirror domain fence_domain fence_ring fence_ipmi fence_pill'
+	agents='vip balancer mirror domain fence_domain fence_ring fence_ipmi fence_bmc fence_pill'
 	;;
 *)
 	has_agents=false

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The bench of the fence agents: fence_ipmi beside fence_ipmilan, both against one simulator of
-OpenIPMI, fence_domain beside fence_virsh's metadata and beside libvirt's own calls (virsh),
+OpenIPMI, fence_bmc beside fence_redfish against a simulated BMC,
+fence_domain beside fence_virsh's metadata and beside libvirt's own calls (virsh),
 fence_pill's metadata beside fence_sbd's, and ringd: what it costs to be there, a thousand guests
 listed, and a minute of hostile packets."""
 import json
@@ -15,6 +16,7 @@ import domain
 from waiting import wait_until
 
 IPMI, IPMI_PEER = "/usr/sbin/fence_ipmi", "/usr/sbin/fence_ipmilan"
+REDFISH, REDFISH_PEER = "/usr/sbin/fence_bmc", "/usr/sbin/fence_redfish"
 DOMAIN, DOMAIN_PEER = "/usr/sbin/fence_domain", "/usr/sbin/fence_virsh"
 PILL, PILL_PEER = "/usr/sbin/fence_pill", "/usr/sbin/fence_sbd"
 BMC = ["-a", "127.0.0.1", "-u", "9623", "-l", "admin", "-p", "pass-w0rd", "-P", "-C", "3"]
@@ -26,8 +28,9 @@ MANY, IDLE_SECONDS, FLOOD_RATE, FLOOD_SECONDS = 1000, 20, 10000, 60
 
 
 def shell(words):
-    """In a shell that knows how to make a BMC (bmc.bash)."""
-    subprocess.run(["bash", "-c", f". {calls.ROOT}/tests/support/bmc.bash; {words}"], check=True,
+    """In a shell that knows how to make a BMC (bmc.bash, redfish.bash)."""
+    support = f"{calls.ROOT}/tests/support"
+    subprocess.run(["bash", "-c", f". {support}/bmc.bash; . {support}/redfish.bash; {words}"], check=True,
                    stdin=subprocess.DEVNULL)
 
 
@@ -67,6 +70,18 @@ def ipmi(report):
         off(report)
     finally:
         shell("stop_bmc")
+
+
+def redfish(report):
+    """Neither agent verifies the certificate, and both look for the system."""
+    metadata(report, "fence_bmc", REDFISH, REDFISH_PEER)
+    shell("start_redfish /run/redfish 127.0.0.21")
+    try:
+        words = ["-a", "127.0.0.21", "-l", "cluster", "-p", "pass-w0rd", "--ssl-insecure", "-o", "status"]
+        calls.compare(report, "fence_bmc_status",
+                      *(([program, *words], ENVIRONMENT) for program in (REDFISH, REDFISH_PEER)), RUNS)
+    finally:
+        shell("stop_redfish /run/redfish")
 
 
 def beside_virsh(report, key, ours, bare, prepare):
@@ -210,5 +225,6 @@ def ring(report):
 def bench(report):
     metadata(report, "fence_pill", PILL, PILL_PEER)
     ipmi(report)
+    redfish(report)
     guests(report)
     ring(report)

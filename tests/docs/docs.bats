@@ -21,7 +21,7 @@ parameters() {
 	for program in "$AGENTS"/*; do
 		"$program" meta-data
 	done | grep -oP '<parameter name="\K[^"]+'
-	for program in /usr/sbin/fence_{ipmi,domain,pill,ring}; do
+	for program in /usr/sbin/fence_{ipmi,bmc,domain,pill,ring}; do
 		"$program" -o metadata
 	done | grep -oP '<parameter name="\K[^"]+'
 	ringd --help | grep -oP '^ .*--\K[a-z-]+' | tr - _

@@ -110,7 +110,7 @@ table() { # PROGRAM
 @test "every parameter of the program that is replaced is there, deprecated if it is so there" {
 	local ours peer missing
 	cd "$BATS_TEST_TMPDIR"
-	for pair in fence_ipmi:fence_ipmilan fence_domain:fence_virsh fence_pill:fence_sbd fence_ring:fence_xvm; do
+	for pair in fence_ipmi:fence_ipmilan fence_bmc:fence_redfish fence_domain:fence_virsh fence_pill:fence_sbd fence_ring:fence_xvm; do
 		ours=/usr/sbin/${pair%:*} peer=/usr/sbin/${pair#*:}
 		table "$peer" >peer
 		[ "$(wc -l <peer)" -ge 14 ] || fail "$pair"
@@ -223,7 +223,7 @@ table() { # PROGRAM
 		for name in $(names "$f" '//parameter[not(@deprecated) and content/@type="select"]/@name'); do
 			for value in $(names "$f" "//parameter[@name='$name']/content/option/@value"); do
 				call "$f" action=VALIDATE-ALL "${options[@]}" "$name=${value^^}" verbose=NO
-				[ "$status" = 0 ] || fail "$f $name=${value^^}: $stderr"
+				[ "$status" = 0 ] || [[ $stderr == *"privlvl=$value may not switch"* ]] || fail "$f $name=${value^^}: $stderr"
 			done
 		done
 		call "$f" action=validate-all "${options[@]}" retry_on=0x2 verbose=Yes
@@ -363,7 +363,7 @@ note_guests() { # NAME...
 	for f in "${fences[@]}"; do
 		"$f" --help >"$BATS_TEST_TMPDIR/help"
 		"$f" -o manpage >"$BATS_TEST_TMPDIR/man"
-		missing=$(names "$f" '//parameter/@name' | missing_in "$BATS_TEST_TMPDIR/help")
+		missing=$(names "$f" '//parameter/@name' | tr - _ | missing_in "$BATS_TEST_TMPDIR/help")
 		[ -z "$missing" ] || fail "$f --help: $missing"
 		run groff -man -Tutf8 -ww "$BATS_TEST_TMPDIR/man"
 		[ "$status" = 0 ]

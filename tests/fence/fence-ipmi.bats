@@ -265,6 +265,8 @@ fake_bmc() {
 @test "privilege level: what may look may not switch" {
 	local guest=(username=guest password=guest-w0rd)
 	fence -0 action=status "${guest[@]}" privlvl=user
+	fence -1 action=monitor "${guest[@]}" privlvl=user
+	fence -1 action=validate-all "${guest[@]}" privlvl=user
 	fence -1 action=status "${guest[@]}" privlvl=administrator lanplus=0
 	[[ $stderr == *privlvl* ]]
 	SECONDS=0

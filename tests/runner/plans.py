@@ -18,7 +18,7 @@ FAST = ("contract", "contract-fence", "balancer", "domain", "vip")
 RELEASE_CLUSTERS = ("history", "fence-forecast")
 # Each release gets these suites of the agents with their nightly tests, also one that is too old for the command.
 RELEASE_AGENTS = ("contract", "contract-fence", "vip", "balancer", "balancer-examples", "domain", "migrate",
-                  "fence-domain", "fence-ipmi", "ringd", "domain-cluster")
+                  "fence-domain", "fence-ipmi", "fence-bmc", "ringd", "domain-cluster")
 
 
 class NoSuchTest(Exception):

@@ -40,7 +40,7 @@ reports() { # BENCHMARK KEY...
 }
 
 @test "fence" {
-	reports fence fence_ipmi_status_speedup
+	reports fence fence_ipmi_status_speedup fence_bmc_status_cpu_speedup
 }
 
 @test "scale" {

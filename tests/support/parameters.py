@@ -136,6 +136,8 @@ DECIDE_TOO = {
     "fence_domain": "uri ip ipport username identity_file ssh missing_as_off",
     "fence_ipmi": "ip ipport username password password_script password_file port_as_ip lanplus cipher auth "
                   "privlvl hexadecimal_kg workaround_flags target target_channel",
+    "fence_bmc": "ip ipport username password password_script password_file port_as_ip pinned_key ca_file "
+                 "ssl_secure ssl_insecure systems_uri redfish_uri uuid",
     "fence_pill": "devices"}
 BAD = {"integer": "x 1x 0x 0x1g 99999999999999999999", "second": "x 1x -1 99999999999999999999",
        "boolean": "maybe 2", "select": "none-of-these"}
