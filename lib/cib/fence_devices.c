@@ -212,8 +212,8 @@ bool fence_device_is_for_host(const xmlNode *device, const char *node)
 
 bool fence_device_is_own(const xmlNode *device)
 {
-	static const char *const own[] = { "stonith:fence_ipmi", "stonith:fence_domain",
-		"stonith:fence_pill", "stonith:fence_ring", NULL };
+	static const char *const own[] = { "stonith:fence_ipmi", "stonith:fence_bmc",
+		"stonith:fence_domain", "stonith:fence_pill", "stonith:fence_ring", NULL };
 
 	return cib_is_agent(device, own);
 }

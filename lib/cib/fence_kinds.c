@@ -2,6 +2,8 @@
 /* fence_kinds: the agents that differ from a power switch. */
 #include "cib/fence_kinds.h"
 
+#include <string.h>
+
 #include "base/cleanup.h"
 #include "base/xml.h"
 #include "cib/cib.h"
@@ -22,7 +24,8 @@ static const struct fence_kind kinds[] = {
 	/* The agents for a BMC. */
 	{ .type = "fence_alom", .is_bmc = true },
 	{ .type = "fence_amt", .is_bmc = true },
-	{ .type = "fence_amt_ws", .is_bmc = true },
+	{ .type = "fence_amt_ws", .is_bmc = true, .has_no_timeout = true },
+	{ .type = "fence_bmc", .is_bmc = true, .silence_s = 8, .shell_s = 20 },
 	{ .type = "fence_drac", .is_bmc = true },
 	{ .type = "fence_drac5", .has_optional_plug = true },
 	{ .type = "fence_idrac", .is_bmc = true },
@@ -40,9 +43,26 @@ static const struct fence_kind kinds[] = {
 	{ .type = "fence_ipmi", .is_bmc = true },
 	{ .type = "fence_ipmilan", .is_bmc = true },
 	{ .type = "fence_ipmilanplus", .is_bmc = true },
-	{ .type = "fence_redfish", .is_bmc = true },
+	{ .type = "fence_redfish", .is_bmc = true, .has_no_timeout = true },
 	{ .type = "fence_rsa", .is_bmc = true },
 	{ .type = "fence_rsb", .is_bmc = true },
+
+	/* These leave the timeout to a library, which has none or a long one. */
+	{ .type = "fence_aliyun", .has_no_timeout = true },
+	{ .type = "fence_aws", .has_no_timeout = true },
+	{ .type = "fence_azure_arm", .has_no_timeout = true },
+	{ .type = "fence_compute", .has_no_timeout = true },
+	{ .type = "fence_ecloud", .has_no_timeout = true },
+	{ .type = "fence_eps", .has_no_timeout = true },
+	{ .type = "fence_gce", .has_no_timeout = true },
+	{ .type = "fence_ibm_powervs", .has_no_timeout = true },
+	{ .type = "fence_ibmz", .has_no_timeout = true },
+	{ .type = "fence_kubevirt", .has_no_timeout = true },
+	{ .type = "fence_openstack", .has_no_timeout = true },
+	{ .type = "fence_ovh", .has_no_timeout = true },
+	{ .type = "fence_skalar", .has_no_timeout = true },
+	{ .type = "fence_vmware_soap", .has_no_timeout = true },
+	{ .type = "fence_xenapi", .has_no_timeout = true },
 
 	/* The plugins of cluster-glue. */
 	{ .type = "external/kdumpcheck", .effect = EFFECT_FAILS, .targets = "hostlist" },
@@ -79,13 +99,28 @@ static const struct fence_kind kinds[] = {
 	{ .type = "rcd_serial", .targets = "hostlist" },
 };
 
-const struct fence_kind *fence_kind_of(const xmlNode *device)
+const struct fence_kind *fence_kind_named(const char *type)
 {
-	static const struct fence_kind pill = { .effect = EFFECT_PILL };
 	static const struct fence_kind other = { .effect = EFFECT_SWITCHES };
 
 	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
-		if (xml_is(cib_agent(device), "type", kinds[i].type))
+		if (strcmp(type, kinds[i].type) == 0)
 			return &kinds[i];
-	return cib_is_agent(device, pill_agents) ? &pill : &other;
+	return &other;
+}
+
+const struct fence_kind *fence_kind_of(const xmlNode *device)
+{
+	static const struct fence_kind pill = { .effect = EFFECT_PILL };
+
+	return cib_is_agent(device, pill_agents)
+		       ? &pill
+		       : fence_kind_named(xml_get(cib_agent(device), "type"));
+}
+
+bool fence_agent_lacks_timeout(const xmlNode *device)
+{
+	/* The plugins of cluster-glue do not know the stock agents' parameters. */
+	return fence_kind_of(device)->has_no_timeout ||
+	       strncmp(xml_get(cib_agent(device), "type"), "fence_", strlen("fence_")) != 0;
 }

@@ -20,15 +20,21 @@ struct fence_kind {
 	const char *type;
 	enum fence_effect effect;
 	bool is_bmc; /* its address selects the machine; without `targets` it lists none */
-	bool has_optional_plug; /* it is for a BMC or, with a plug, for a blade in a chassis */
-	bool needs_target;      /* it switches only what is in `targets` */
-	const char *address;    /* the parameter with the address, if not ip or ipaddr */
-	const char *targets;    /* the parameter from which the agent lists its targets, or NULL */
-	const char *wait;       /* the parameter with the time after which it fails, or NULL */
-	long wait_s;            /* the default of that parameter */
+	bool has_optional_plug;  /* it is for a BMC or, with a plug, for a blade in a chassis */
+	bool needs_target;       /* it switches only what is in `targets` */
+	bool has_no_timeout;     /* its requests ignore login_timeout and shell_timeout */
+	long silence_s, shell_s; /* its own defaults of silence_timeout and shell_timeout, or 0 */
+	const char *address;     /* the parameter with the address, if not ip or ipaddr */
+	const char *targets;     /* the parameter from which the agent lists its targets, or NULL */
+	const char *wait;        /* the parameter with the time after which it fails, or NULL */
+	long wait_s;             /* the default of that parameter */
 };
 
 /* Never NULL. */
 const struct fence_kind *fence_kind_of(const xmlNode *device);
+const struct fence_kind *fence_kind_named(const char *type);
+
+/* True if only the fencer's timeout ends the agent's wait for a device that is silent. */
+bool fence_agent_lacks_timeout(const xmlNode *device);
 
 #endif

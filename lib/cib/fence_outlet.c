@@ -117,7 +117,8 @@ static void compare_unless_irrelevant(const char *name, void *data)
 
 static bool is_same_bmc(const struct outlet *one, const struct outlet *other)
 {
-	static const char *const selectors[] = { "ipport", "udpport", "target", "systems_uri" };
+	static const char *const selectors[] = { "ipport", "udpport", "target", "target_channel",
+		"systems_uri", "systems-uri" };
 	struct comparison comparison = { one, other, false };
 
 	for (size_t i = 0; i < ARRAY_SIZE(selectors); i++)

@@ -64,13 +64,15 @@ static long find_silence(const xmlNode *device)
 	bool ignores_timeouts = true;
 
 	if (fence_device_is_own(device)) {
-		long ms = login_ms + read_parameter(device, "shell_timeout", 3000);
-		long silent_ms = read_parameter(device, "silence_timeout", 0);
+		const struct fence_kind *kind = fence_kind_of(device);
+		long ms = login_ms + read_parameter(device, "shell_timeout",
+					     kind->shell_s ? 1000 * kind->shell_s : 3000);
+		long silent_ms = read_parameter(device, "silence_timeout", 1000 * kind->silence_s);
 
 		return silent_ms && silent_ms < ms ? silent_ms : ms;
 	}
 	value_bool(cib_parameter(device, "disable_timeout"), &ignores_timeouts);
-	if (ignores_timeouts)
+	if (ignores_timeouts || fence_agent_lacks_timeout(device))
 		return FENCE_LONGEST_MS;
 	return login_ms + read_parameter(device, "power_timeout", 20000);
 }
