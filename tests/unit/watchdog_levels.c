@@ -21,7 +21,7 @@ static const char *added_levels(const char *resources, const char *levels)
 	size_t length = 0;
 	xmlDoc *parsed;
 
-	update = watchdog_levels_write(make_cib("", resources, levels), "kvm-1 kvm-2");
+	update = watchdog_levels_write(make_cib("", resources, levels), "kvm-1 kvm-2", true);
 	if (!update)
 		return "refused";
 	parsed = xml_read(update, strlen(update));
@@ -69,6 +69,9 @@ static void test_options(void)
 	ok(count("\"disable_timeout\"") == 0, "relevo's agents keep their timeouts anyway");
 	added_levels(DEVICE("pdu", "fence_apc", ""), "");
 	ok(count("\"disable_timeout\"") == 1, "others are told to");
+	ok(count("\"pcmk_reboot_timeout\"") == 0, "... and need no other limit");
+	added_levels(DEVICE("bmc", "fence_redfish", PAIR("pcmk_host_list", "kvm-1")), "");
+	ok(count("\"pcmk_reboot_timeout\"") == 1, "the fencer limits an agent without a timeout");
 	added_levels("<group id='fencing'>" BMC("kvm-1", "") "</group>", "");
 	ok(count("<group id=\"fencing\">") == 1, "a device stays in its group");
 }

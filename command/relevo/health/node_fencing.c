@@ -7,12 +7,15 @@
 #include "cib/fence_devices.h"
 #include "cib/fence_forecast.h"
 #include "cib/fence_levels.h"
+#include "cib/fence_state.h"
 #include "cib/quorum_guard.h"
 #include "cli/common.h"
 #include "cluster/cluster_state.h"
 #include "cluster/fencing/cluster_timeouts.h"
 #include "cluster/fencing/watchdog_state.h"
+#include "cluster/history.h"
 #include "cluster/node_status.h"
+#include "fencing/redfish.h"
 
 /* A guest node is fenced by stopping its resource. */
 static bool needs_fencing(const struct cluster_state *cluster, int node)
@@ -117,6 +120,50 @@ void fencing_find_problems(struct finder *finder)
 			"cannot be fenced: %s", answer.reason);
 	}
 	find_late_resets(finder);
+}
+
+/* The key that a failed monitor of fence_bmc has seen in place of the pinned one, or NULL. */
+static const char *find_changed_key(const xmlNode *cib, const xmlNode *device)
+{
+	const char *address = cib_parameter(device, *cib_parameter(device, "ip") ? "ip" : "ipaddr");
+	long port = strtol(cib_parameter(device, "ipport"), NULL, 10);
+	char origin[REDFISH_ORIGIN_MAX], name[REDFISH_ORIGIN_MAX + 16];
+
+	if (!xml_is(cib_agent(device), "type", "fence_bmc") ||
+		redfish_origin(address, port ? port : 443, origin) < 0)
+		return NULL;
+	redfish_key_attribute(origin, name);
+	cib_each_node (node, cib) {
+		const char *value = history_attribute(cib, xml_get(node, "uname"), name);
+		const char *key =
+			value ? redfish_changed_key(value, cib_parameter(device, "pinned_key"))
+			      : NULL;
+
+		if (key && fence_state_has_failed(device, node))
+			return key;
+	}
+	return NULL;
+}
+
+void fencing_find_changed_keys(struct finder *finder)
+{
+	const xmlNode *cib = finder->query->cluster.cib, *device = NULL;
+
+	while ((device = fence_device_next(cib, device))) {
+		const char *id = xml_get(device, "id"), *key = find_changed_key(cib, device),
+			   *command;
+
+		if (!key)
+			continue;
+		set_advice(finder,
+			"If the BMC has a new certificate, this accepts its key. Otherwise another machine answers at its address.",
+			"crm_resource", "--resource", id, "--set-parameter", "pinned_key",
+			"--parameter-value", key, NULL);
+		command = arena_printf("%s", finder->command);
+		report_problem(finder, PROBLEM_BMC_KEY, about_resource(id),
+			"cannot fence, because the key of its BMC has changed (to accept it: %s)",
+			command);
+	}
 }
 
 void fencing_print_notes(const struct cluster_query *query, FILE *to)

@@ -11,6 +11,9 @@
 
 void fencing_find_problems(struct finder *finder);
 
+/* Reports each fence_bmc whose BMC no longer has the pinned key. */
+void fencing_find_changed_keys(struct finder *finder);
+
 /* Prints a line if an answer rests on something that could not be read. */
 void fencing_print_notes(const struct cluster_query *query, FILE *to);
 

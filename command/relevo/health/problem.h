@@ -66,6 +66,7 @@ enum problem_code {
 	PROBLEM_FORECAST,
 	PROBLEM_BACKUP,
 	PROBLEM_HOST_FAULT,
+	PROBLEM_BMC_KEY,
 };
 
 struct problem_subject {

@@ -13,6 +13,7 @@
 #include "cli/common.h"
 #include "cli/quote.h"
 #include "cluster/cluster_tools.h"
+#include "remote/agent_reason.h"
 #include "remote/script_library.h"
 #include "remote/shell.h"
 
@@ -92,7 +93,9 @@ static void explain_exit(const struct job *job, const struct child *child)
 			error, call->host);
 	} else {
 		call->status = child->status;
-		if (child->status)
+		if (child->status && strstr(child->errors, AGENT_USAGE_WORDS))
+			agent_find_reason(child->errors, call->why);
+		else if (child->status)
 			snprintf(call->why, REASON_MAX, "%s", error);
 	}
 }

@@ -55,6 +55,32 @@ static void add_option(const xmlNode *owner, const char *sets, const char *name,
 	xml_set(pair, "value", value);
 }
 
+bool watchdog_levels_can_limit(const char *feature_set)
+{
+	return strverscmp(feature_set, PACEMAKER_2_1_6) >= 0;
+}
+
+bool watchdog_levels_need_limit(const xmlNode *device)
+{
+	return fence_agent_lacks_timeout(device) &&
+	       fence_kind_of(device)->effect == EFFECT_SWITCHES &&
+	       !*cib_parameter(device, "pcmk_reboot_timeout") &&
+	       !*cib_parameter(device, "pcmk_off_timeout");
+}
+
+/* The time is for a whole reboot, which takes longer in a cloud. After it the watchdog fences. */
+static void limit_agent(const xmlNode *device)
+{
+	long least = fence_kind_of(device)->is_bmc ? 30 : 60;
+	long chosen = 2 * fence_seconds(cib_parameter(device, "power_timeout"));
+	long waits = fence_seconds(cib_parameter(device, "delay")) +
+		     2 * fence_seconds(cib_parameter(device, "power_wait"));
+	const char *seconds = arena_printf("%ld", (chosen > least ? chosen : least) + waits);
+
+	add_option(device, "instance_attributes", "pcmk_reboot_timeout", seconds);
+	add_option(device, "instance_attributes", "pcmk_off_timeout", seconds);
+}
+
 /* A device that has vanished with its site is tried once, and is not restarted. */
 static void add_device_options(const xmlNode *device)
 {
@@ -65,7 +91,8 @@ static void add_device_options(const xmlNode *device)
 	for (size_t i = 0; i < ARRAY_SIZE(retries); i++)
 		if (!*cib_parameter(device, retries[i]))
 			add_option(device, "instance_attributes", retries[i], "1");
-	if (xml_is(device, "type", "fence_ipmi") && !*cib_parameter(device, "silence_timeout") &&
+	if (fence_device_is_own(device) && fence_kind_of(device)->is_bmc &&
+		!*cib_parameter(device, "silence_timeout") &&
 		!*cib_parameter(device, "login_timeout"))
 		add_option(device, "instance_attributes", "silence_timeout", "3");
 	/* Under Pacemaker, the agents of the package fence-agents ignore their own timeouts. */
@@ -108,7 +135,7 @@ static bool add_level(xmlNode *topology, const char *node, int index, const char
 }
 
 /* Without a topology any one device may fence a node, so each becomes a level of its own. */
-static bool add_node(struct cib_draft *draft, const char *node)
+static bool add_node(struct cib_draft *draft, const char *node, bool can_limit)
 {
 	xmlNode *topology = draft_section(draft->cib, "fencing-topology");
 	const xmlNode *device = NULL, *last = NULL, *level;
@@ -120,6 +147,8 @@ static bool add_node(struct cib_draft *draft, const char *node)
 		if (!fence_device_is_for_host(device, node))
 			continue;
 		add_device_options(device);
+		if (can_limit && watchdog_levels_need_limit(device))
+			limit_agent(device);
 		/* Such a level would end the fencing before the watchdog. */
 		if (!last && fence_kind_of(device)->effect != EFFECT_UNVERIFIED)
 			add_level(topology, node, ++index, xml_get(device, "id"));
@@ -128,13 +157,13 @@ static bool add_node(struct cib_draft *draft, const char *node)
 		    : add_level(topology, node, index + 1, FENCE_WATCHDOG);
 }
 
-const char *watchdog_levels_write(const xmlNode *cib, const char *nodes)
+const char *watchdog_levels_write(const xmlNode *cib, const char *nodes, bool can_limit)
 {
 	const struct words *names = words_split(nodes);
 	struct cib_draft draft = draft_begin(cib);
 
 	for (int i = 0; i < names->count; i++)
-		if (!add_node(&draft, names->word[i]))
+		if (!add_node(&draft, names->word[i], can_limit))
 			return NULL;
 	return draft_take_update(&draft);
 }

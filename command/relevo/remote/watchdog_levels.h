@@ -12,6 +12,15 @@
 /* True if the CIB has such levels. */
 bool watchdog_levels_exist(const xmlNode *cib);
 
+/*
+ * True if a device's timeout can be shortened. Before 2.1.6, Pacemaker derives the time for all
+ * levels from it, and the wait for the watchdog would no longer fit.
+ */
+bool watchdog_levels_can_limit(const char *feature_set);
+
+/* True if only stonith-timeout ends the wait of the device's agent for a lost site. */
+bool watchdog_levels_need_limit(const xmlNode *device);
+
 /* Removes those elements from a CIB, as `watchdog-cluster disarm` does in the cluster. */
 void watchdog_levels_remove(xmlDoc *cib);
 
@@ -19,6 +28,6 @@ void watchdog_levels_remove(xmlDoc *cib);
  * The input of `cibadmin --modify --allow-create` that adds them for these nodes ("a b c"), in
  * the arena. The CIB must not have them. NULL if a node has no free level.
  */
-const char *watchdog_levels_write(const xmlNode *cib, const char *nodes);
+const char *watchdog_levels_write(const xmlNode *cib, const char *nodes, bool can_limit);
 
 #endif

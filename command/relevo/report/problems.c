@@ -375,6 +375,7 @@ int problems_find(const struct cluster_query *query, problem_taker *take, void *
 	find_interrupted_relocations(&finder, time(NULL));
 	find_in_nodes(&finder);
 	fencing_find_problems(&finder);
+	fencing_find_changed_keys(&finder);
 	find_in_ringd(&finder);
 	find_in_services(&finder);
 	find_failed_verifications(&finder);

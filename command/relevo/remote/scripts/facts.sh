@@ -274,6 +274,12 @@ relevo_join_facts() (
 	ls -d /sys/block/drbd*/holders/dm-* 2>/dev/null || :
 	relevo_part machine
 	cat /etc/machine-id 2>/dev/null || :
+	relevo_part features
+	pacemakerd --features 2>/dev/null | sed -n 's/.*Supporting v\([0-9.]*\).*/\1/p'
+	relevo_part redfish
+	command -v fence_bmc || :
+	relevo_part uuid
+	cat /sys/class/dmi/id/product_uuid 2>/dev/null || :
 	relevo_part peers
 	grep -ohsE '\bon +[^ {]+' /etc/drbd.conf /etc/drbd.d/*.res || :
 	relevo_part resources

@@ -198,7 +198,7 @@ static void advise_fencing(
 	case FENCE_OBSTACLE_NO_DEVICE:
 		if (!explain_targets(doctor, name))
 			doctor_advise(doctor,
-				"add one: fence_ipmi for a BMC, fence_pill for shared disks, fence_domain for nodes "
+				"add one: fence_ipmi or fence_bmc for a BMC, fence_pill for shared disks, fence_domain for nodes "
 				"that are guests; each has a manual page");
 		break;
 	case FENCE_OBSTACLE_AGENT_FAILS:

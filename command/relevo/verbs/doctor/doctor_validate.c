@@ -20,8 +20,8 @@
 /*
  * Our fence agents, whose validate-all contacts no node. The check fence-device covers fence_ring.
  */
-static const char *const fence_programs[] = { "stonith:fence_ipmi", "stonith:fence_domain",
-	"stonith:fence_pill", NULL };
+static const char *const fence_programs[] = { "stonith:fence_ipmi", "stonith:fence_bmc",
+	"stonith:fence_domain", "stonith:fence_pill", NULL };
 
 static struct {
 	const char *node;

@@ -12,15 +12,47 @@
 /* A name becomes part of an XML id. */
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.-"
 
+#define BLANKS " \t\r\n"
+
+/*
+ * The length of a word NAME="VALUE" or NAME='VALUE', or 0. A quote in any other place belongs to
+ * the value, because passwords have them.
+ */
+static size_t measure_quoted_word(const char *word)
+{
+	const char *open = word + strspn(word, NAME_CHARACTERS);
+
+	if (*open++ != '=' || (*open != '"' && *open != '\''))
+		return 0;
+	for (const char *c = open + 1; *c && *c != '\n' && *c != '\r'; c++)
+		if (*c == *open && strchr(BLANKS ";", c[1]))
+			return (size_t)(c + 1 - word);
+	return 0;
+}
+
+size_t fence_params_length(const char *text)
+{
+	const char *at = text;
+
+	while (*(at += strspn(at, BLANKS)) && *at != ';')
+		at += measure_quoted_word(at) ? measure_quoted_word(at) : strcspn(at, BLANKS ";");
+	return (size_t)(at - text);
+}
+
 struct words *fence_params_parse(const char *text)
 {
-	struct words *params = words_split(text);
+	struct words *params = arena_alloc(sizeof(*params));
 
-	for (int i = 0; i < params->count; i++) {
-		size_t length = strspn(params->word[i], NAME_CHARACTERS);
+	while (*(text += strspn(text, BLANKS))) {
+		size_t name = strspn(text, NAME_CHARACTERS), quoted = measure_quoted_word(text);
+		size_t length = quoted ? quoted : strcspn(text, BLANKS);
 
-		if (!length || params->word[i][length] != '=')
+		if (!name || text[name] != '=')
 			return NULL;
+		words_add(params, quoted ? arena_printf("%.*s=%.*s", (int)name, text,
+						   (int)(length - name - 3), text + name + 2)
+					 : arena_printf("%.*s", (int)length, text));
+		text += length;
 	}
 	return params;
 }
@@ -57,12 +89,17 @@ const char *fence_params_get(const struct words *params, const char *name)
 	return index < 0 ? "" : fence_param_value(params->word[index]);
 }
 
-bool fence_params_equal(const struct words *one, const struct words *other)
+static bool names_password_source(const struct words *params)
 {
-	for (int i = 0; i < one->count; i++)
-		if (!words_contain(other, one->word[i]))
-			return false;
-	return one->count == other->count;
+	return *fence_params_get(params, "password_file") ||
+	       *fence_params_get(params, "password_script") ||
+	       *fence_params_get(params, "passwd_script");
+}
+
+bool fence_params_have_password(const struct words *params)
+{
+	return find_param(params, "password") >= 0 || find_param(params, "passwd") >= 0 ||
+	       names_password_source(params);
 }
 
 /* The parameter that makes the agent read its password from the file, or NULL. */
@@ -100,10 +137,7 @@ const char *fence_params_move_password(struct words *params, const char *agent, 
 
 	if (index < 0)
 		index = find_param(params, "passwd");
-	if (index < 0 || !*fence_param_value(params->word[index]) ||
-		*fence_params_get(params, "password_file") ||
-		*fence_params_get(params, "password_script") ||
-		*fence_params_get(params, "passwd_script"))
+	if (index < 0 || !*fence_param_value(params->word[index]) || names_password_source(params))
 		return NULL;
 	replacement = choose_file_param(agent, file);
 	if (!replacement)

@@ -5,7 +5,10 @@
 
 #include "cli/common.h"
 
-/* Splits a text such as "ip=192.0.2.9 port=1". NULL if it has a word of another form. */
+/* The length of a text up to its first semicolon outside of quotes. */
+size_t fence_params_length(const char *text);
+
+/* Splits a text such as "ip=192.0.2.9 login='a b'". NULL if it has a word of another form. */
 struct words *fence_params_parse(const char *text);
 
 const char *fence_param_name(const char *param);
@@ -17,8 +20,8 @@ bool fence_param_is_secret(const char *param);
 /* The value of a parameter, or "". */
 const char *fence_params_get(const struct words *params, const char *name);
 
-/* True if both lists have the same parameters, in any order. */
-bool fence_params_equal(const struct words *one, const struct words *other);
+/* True if a parameter has the password, or says where it is. */
+bool fence_params_have_password(const struct words *params);
 
 /*
  * Replaces the parameter "password" by one with which `agent` reads it from `file`, and returns the

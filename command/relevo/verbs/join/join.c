@@ -104,7 +104,7 @@ static const struct param rows[] = {
 		.name = "bmc",
 		.value_name = "HOST:ADDRESS,...",
 		.str = &join_options.bmc,
-		.summary = "Addresses of the hosts' BMCs, for IPMI fencing.",
+		.summary = "Addresses of the hosts' BMCs, for fencing by IPMI or Redfish.",
 	},
 	{
 		.name = "bmc-user",

@@ -4,6 +4,7 @@
 
 #include "cib/fence_devices.h"
 #include "cli/common.h"
+#include "remote/reply.h"
 
 struct join_options join_options;
 
@@ -63,4 +64,11 @@ const char *join_names(const struct join *join, enum join_set set)
 		if (is_in_set(join, &join->host[i], set))
 			words_add(&names, join->host[i].name);
 	return words_join(&names, " ");
+}
+
+const char *join_host_fact(const struct join_host *host, const char *name)
+{
+	const char *part = reply_text(host->reply, name);
+
+	return arena_printf("%.*s", (int)strcspn(part, "\n"), part);
 }

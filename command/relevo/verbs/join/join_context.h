@@ -110,6 +110,9 @@ enum join_set {
 /* The names of a set of hosts, such as "a b", or "". */
 const char *join_names(const struct join *join, enum join_set set);
 
+/* The first line of a part of a host's reply. */
+const char *join_host_fact(const struct join_host *host, const char *name);
+
 /* True if a <node>, which may be NULL, has joined as a quorum node. */
 bool join_is_quorum_node(const xmlNode *node);
 

@@ -11,12 +11,14 @@
 #include <sys/stat.h>
 #include <termios.h>
 
-#include "base/child.h"
 #include "base/file.h"
+#include "base/secret.h"
 #include "base/state.h"
 #include "cib/corosync_conf.h"
 #include "cib/fence_devices.h"
 #include "cib/fence_forecast.h"
+#include "cib/fence_kinds.h"
+#include "cib/fence_outlet.h"
 #include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/cib_draft.h"
@@ -30,30 +32,27 @@
 #include "remote/plan_run.h"
 #include "remote/ssh.h"
 #include "verbs/join/fence_params.h"
+#include "verbs/join/join_bmc.h"
 #include "verbs/join/join_context.h"
+#include "verbs/join/join_device.h"
 #include "verbs/join/join_forecast.h"
 
 /* Holds a password that the user has typed, until it is installed on the hosts. */
 #define TYPED_PASSWORD STATE_DIR "/join-bmc"
 
+#define FENCE_FORM "HOST: AGENT NAME=VALUE NAME=\"VALUE WITH SPACE OR ;\" ...; HOST: ..."
+
 /* The installed password file of a host's device. It has the same path on all hosts. */
 #define PASSWORD_FILE "/etc/relevo/bmc-%s"
 
-struct fence_device {
-	const char *target, *agent;
-	struct words params;
-	char password_file[PATH_MAX]; /* on this host, or "" */
-	const char *password;         /* from --fence, for the installed file; or NULL */
-};
-
 static struct {
-	struct fence_device device[PLAN_HOSTS];
+	struct join_device device[PLAN_HOSTS];
 	int count;
 	struct termios terminal; /* the settings before the prompt */
 	volatile bool echo_is_off;
 } fencing;
 
-static struct fence_device *find_device(const char *target)
+static struct join_device *find_device(const char *target)
 {
 	for (int i = 0; i < fencing.count; i++)
 		if (host_name_equal(fencing.device[i].target, target))
@@ -70,16 +69,23 @@ static const char *find_target(const struct join *join, const char *name)
 	return found < 0 ? NULL : nodes->word[found];
 }
 
+static void use_password_file(struct join_device *device, const char *file)
+{
+	words_add(&device->params, arena_printf("password_file=" PASSWORD_FILE, device->target));
+	snprintf(device->password_file, sizeof(device->password_file), "%s", file);
+}
+
 static void add_bmc(
 	const char *target, const char *address, const char *user, const char *password_file)
 {
-	struct fence_device *device = &fencing.device[fencing.count++];
+	struct join_device *device = &fencing.device[fencing.count++];
 
-	*device = (struct fence_device){ .target = target, .agent = "fence_ipmi" };
+	*device = (struct join_device){
+		.target = target, .agent = "fence_ipmi", .finds_protocol = true
+	};
 	words_add(&device->params, arena_printf("ip=%s", address));
 	words_add(&device->params, arena_printf("username=%s", user));
-	words_add(&device->params, arena_printf("password_file=" PASSWORD_FILE, target));
-	snprintf(device->password_file, sizeof(device->password_file), "%s", password_file);
+	use_password_file(device, password_file);
 }
 
 /* Parses "fence_apc ip=192.0.2.9 port=1". */
@@ -89,10 +95,10 @@ static enum exit_code add_other_device(const char *target, const char *text)
 	const struct words *params = fence_params_parse(text + strlen(agent));
 
 	if (!params || strchr(agent, '='))
-		return cli_error(0, "HOST: AGENT NAME=VALUE ...; HOST: ...",
-			"--fence has a word for '%s' that is out of place", target);
+		return cli_error(
+			0, FENCE_FORM, "--fence has a word for '%s' that is out of place", target);
 	fencing.device[fencing.count++] =
-		(struct fence_device){ .target = target, .agent = agent, .params = *params };
+		(struct join_device){ .target = target, .agent = agent, .params = *params };
 	return EXIT_OK;
 }
 
@@ -104,22 +110,37 @@ static const char *abbreviate(const char *entry)
 	return arena_printf("%.*s%s", (int)length, entry, entry[length] ? "=..." : "");
 }
 
-/* Parses "a:192.0.2.21,b:192.0.2.22" and "a: fence_apc ip=192.0.2.9 port=1; b: ...". */
-static enum exit_code parse_device_list(
-	struct join *join, const char *option, const char *list, const char *separators)
+/* True if a semicolon after the last device may belong to its password. */
+static bool follows_password(void)
 {
-	while (list && *(list += strspn(list, separators))) {
-		const char *entry = arena_printf("%.*s", (int)strcspn(list, separators), list);
+	const struct words *params =
+		fencing.count ? &fencing.device[fencing.count - 1].params : NULL;
+
+	return params && params->count && fence_param_is_secret(params->word[params->count - 1]);
+}
+
+/* Parses "a:192.0.2.21,b:192.0.2.22" and "a: fence_apc ip=192.0.2.9 port=1; b: ...". */
+static enum exit_code parse_device_list(struct join *join, const char *option, const char *list)
+{
+	bool is_bmc = strcmp(option, "bmc") == 0;
+
+	while (list && *(list += strspn(list, is_bmc ? "," : ";"))) {
+		size_t length = is_bmc ? strcspn(list, ",") : fence_params_length(list);
+		const char *entry = arena_printf("%.*s", (int)length, list);
 		const char *colon = strchr(entry, ':'), *value = colon ? colon + 1 : "";
 		const char *name = arena_printf("%.*s", (int)(colon ? colon - entry : 0), entry);
 		const char *target = find_target(join, name + strspn(name, " "));
 
-		list += strlen(entry);
+		list += length;
 		value += strspn(value, " ");
+		if (!target && follows_password())
+			return cli_error(0, FENCE_FORM,
+				"--fence has no host of the cluster after the password of '%s'",
+				fencing.device[fencing.count - 1].target);
 		if (!target || !*value || find_device(target))
 			return cli_error(0, "HOST:..., once for each host of the cluster",
 				"--%s has '%s'", option, abbreviate(entry));
-		if (strcmp(option, "bmc") == 0)
+		if (is_bmc)
 			add_bmc(target, value, join_options.bmc_user,
 				join_options.bmc_password ? join_options.bmc_password : "");
 		else if (add_other_device(target, value) != EXIT_OK)
@@ -202,63 +223,6 @@ void join_remove_typed_passwords(void)
 	globfree(&found);
 }
 
-/* A parameter's value for a step. The output of --print has no passwords: others may see it. */
-static const char *masked_value(const char *param)
-{
-	return plan_options.print && fence_param_is_secret(param) ? "PASSWORD"
-								  : fence_param_value(param);
-}
-
-/* The port that a pcmk_host_map has for a host, else the host's name. */
-static const char *find_port(const struct join *join, const char *map, const char *name)
-{
-	const char *port = arena_own(fence_map_port(xmlDocGetRootElement(join->cib), map, name));
-
-	return port ? port : name;
-}
-
-/* The fence agent's standard input. `is_local` uses the password file that is not installed yet. */
-static const char *write_input(
-	const struct join *join, const struct fence_device *device, bool is_local)
-{
-	const char *text = arena_printf("action=status\nport=%s\n",
-		find_port(
-			join, fence_params_get(&device->params, "pcmk_host_map"), device->target));
-
-	for (int i = 0; i < device->params.count; i++) {
-		const char *param = device->params.word[i], *name = fence_param_name(param);
-		const char *value = is_local ? fence_param_value(param) : masked_value(param);
-
-		if (is_local && *device->password_file && strcmp(name, "password_file") == 0)
-			value = device->password_file;
-		if (strncmp(name, "pcmk_", 5) != 0)
-			text = arena_printf("%s%s=%s\n", text, name, value);
-	}
-	return text;
-}
-
-static enum exit_code test_device(
-	const struct fence_device *device, const char *input, const char *hint)
-{
-	const char *const argv[] = { device->agent, NULL };
-	struct child child = { .argv = argv, .input = input };
-	struct deadline deadline = deadline_in(40000);
-	int r = child_run(&child, &deadline);
-
-	if (r < 0)
-		return cli_error(-r, r == -ENOENT ? "is its package installed?" : hint,
-			"nothing was done: '%s' for '%s' does not answer", device->agent,
-			device->target);
-	if (child.status == 2)
-		return cli_error(0, hint ? hint : "is it that of another host?",
-			"nothing was done: the fence device of '%s' reports that it is off",
-			device->target);
-	if (child.status != 0)
-		return cli_error(0, hint, "nothing was done: the fence device of '%s' fails: %s",
-			device->target, child.error);
-	return EXIT_OK;
-}
-
 /* The standard input for a device in the CIB, as the fencer would write it. */
 struct agent_input {
 	const xmlNode *device;
@@ -297,14 +261,14 @@ static enum exit_code test_existing_devices(struct join *join)
 			strcmp(type, "fence_ring") == 0 || (has_own_id && find_device(name)))
 			continue;
 		input.text = arena_printf("action=status\nport=%s\n",
-			find_port(join, cib_parameter(device, "pcmk_host_map"), name));
+			join_device_port(join, cib_parameter(device, "pcmk_host_map"), name));
 		cib_each_option(device, "instance_attributes", add_agent_option, &input);
 		if (cib_agent(device) != device)
 			cib_each_option(
 				cib_agent(device), "instance_attributes", add_agent_option, &input);
-		code = test_device(&(struct fence_device){ .target = name, .agent = type },
-			input.text,
-			has_own_id && strcmp(type, "fence_ipmi") == 0
+		code = join_device_judge(&(struct join_device){ .target = name, .agent = type },
+			join_device_call(type, input.text),
+			has_own_id && fence_device_is_own(device) && fence_kind_of(device)->is_bmc
 				? arena_printf("another BMC: --bmc=%s:ADDRESS", name)
 				: arena_printf("if it has another one: crm_resource --resource %s "
 					       "--set-parameter ip --parameter-value ADDRESS",
@@ -334,30 +298,27 @@ static bool has_device(const struct join *join, const struct join_host *host)
 	       constraints_allow(idle, join->joining->name);
 }
 
-/* True if the parameters show that two devices power off the same machine. */
-static bool have_same_outlet(const struct fence_device *one, const struct fence_device *other)
-{
-	const struct words *params = &one->params;
-
-	if (*one->password_file && *other->password_file) /* two BMCs */
-		return strcmp(fence_params_get(params, "ip"),
-			       fence_params_get(&other->params, "ip")) == 0;
-	return (*fence_params_get(params, "port") || *fence_params_get(params, "plug")) &&
-	       fence_params_equal(params, &other->params);
-}
+static const xmlNode *add_device(
+	xmlNode *cib, const struct join *join, const struct join_device *device);
 
 /*
  * Two hosts must not have the same device, because it would answer for both and fence the wrong
  * one.
  */
-static enum exit_code check_duplicate_devices(void)
+static enum exit_code check_duplicate_devices(const struct join *join)
 {
-	for (int i = 0; i < fencing.count; i++)
+	xmlNode *cib = draft_begin(NULL).cib;
+	struct fence_call calls[PLAN_HOSTS];
+
+	for (int i = 0; i < fencing.count; i++) {
+		calls[i] = (struct fence_call){ add_device(cib, join, &fencing.device[i]),
+			fencing.device[i].target };
 		for (int j = 0; j < i; j++)
-			if (have_same_outlet(&fencing.device[i], &fencing.device[j]))
+			if (fence_calls_share_outlet(calls[i], calls[j]))
 				return cli_error(0, "each needs its own address or outlet",
 					"nothing was done: '%s' and '%s' have the same fence device",
-					fencing.device[j].target, fencing.device[i].target);
+					calls[j].node, calls[i].node);
+	}
 	return EXIT_OK;
 }
 
@@ -365,11 +326,11 @@ static enum exit_code check_duplicate_devices(void)
 static enum exit_code prompt_until_bmc_answers(const struct join *join, const char *target)
 {
 	const int old_count = fencing.count;
-	const struct fence_device *device = &fencing.device[old_count];
+	struct join_device *device = &fencing.device[old_count];
 	enum exit_code code;
 
 	while ((code = prompt_for_bmc(target)) == EXIT_OK && fencing.count > old_count &&
-		test_device(device, write_input(join, device, true), NULL) != EXIT_OK) {
+		join_bmc_test(join, device) != EXIT_OK) {
 		file_remove(device->password_file);
 		fencing.count = old_count;
 	}
@@ -389,8 +350,52 @@ static enum exit_code refuse_missing_device(struct join *join, const struct join
 		"nothing can prove that '%s' is off: its fence device is missing", name);
 }
 
+/*
+ * Unless it can be limited, fence_redfish would wait for a lost site until the fencer ends it, and
+ * the watchdog's turn comes only then. Its replacement trusts the same certificates.
+ */
+static void replace_unlimited_agent(const struct join *join, struct join_device *device)
+{
+	bool precedes_watchdog = false;
+
+	for (int i = 0; i < join->count; i++)
+		precedes_watchdog |= host_name_equal(join->host[i].name, device->target) &&
+				     has_watchdog(join, &join->host[i]);
+	if (!precedes_watchdog || join->watchdog.change.can_limit || join_bmc_find_old_node(join) ||
+		strcmp(device->agent, "fence_redfish") != 0 ||
+		*fence_params_get(&device->params, "pcmk_reboot_timeout"))
+		return;
+	device->agent = "fence_bmc";
+	if (!cib_is_true(fence_params_get(&device->params, "ssl_insecure")) &&
+		!*fence_params_get(&device->params, "ssl_secure"))
+		words_add(&device->params, "ssl_secure=1");
+	words_add(&device->notes,
+		"it replaces fence_redfish, which has no timeout and would delay the watchdog");
+}
+
+/* --bmc-password-file also serves a BMC of --fence that has no password of its own. */
+static enum exit_code supply_password(struct join_device *device)
+{
+	const char *file = join_options.bmc_password;
+	char password[SECRET_MAX];
+
+	if (!file || !fence_kind_named(device->agent)->is_bmc ||
+		fence_params_have_password(&device->params) ||
+		*fence_params_get(&device->params, "identity_file"))
+		return EXIT_OK;
+	if (strcmp(device->agent, "fence_bmc") == 0 || strcmp(device->agent, "fence_ipmi") == 0) {
+		use_password_file(device, file);
+		return EXIT_OK;
+	}
+	if (secret_read(file, password) < 0)
+		return cli_error(0, "its first line is the password, and only root may read it",
+			"cannot use '%s'", file);
+	words_add(&device->params, arena_printf("password=%s", password));
+	return EXIT_OK;
+}
+
 /* Keeps a password of --fence out of the CIB, if the agent can read it from a file. */
-static void protect_password(struct fence_device *device)
+static void protect_password(struct join_device *device)
 {
 	device->password = fence_params_move_password(
 		&device->params, device->agent, arena_printf(PASSWORD_FILE, device->target));
@@ -403,7 +408,7 @@ static void protect_password(struct fence_device *device)
 
 enum exit_code join_check_fencing(struct join *join)
 {
-	enum exit_code code = parse_device_list(join, "bmc", join_options.bmc, ",");
+	enum exit_code code = parse_device_list(join, "bmc", join_options.bmc);
 	bool may_ask = !plan_options.yes && !plan_options.print && isatty(STDIN_FILENO);
 
 	if (join_options.alone)
@@ -412,7 +417,7 @@ enum exit_code join_check_fencing(struct join *join)
 	for (int i = 0; i < 3 && may_ask; i++)
 		signal((int[]){ SIGINT, SIGTERM, SIGHUP }[i], abort_prompt);
 	if (code == EXIT_OK)
-		code = parse_device_list(join, "fence", join_options.fence, ";");
+		code = parse_device_list(join, "fence", join_options.fence);
 	if (code == EXIT_OK && join_options.bmc && !join_options.bmc_password)
 		return cli_error(
 			0, "--bmc-password-file=FILE", "the password of the BMCs is missing");
@@ -433,10 +438,13 @@ enum exit_code join_check_fencing(struct join *join)
 			code = refuse_missing_device(join, host);
 	}
 	if (code == EXIT_OK)
-		code = check_duplicate_devices();
-	for (int i = 0; i < fencing.count && code == EXIT_OK; i++)
-		code = test_device(
-			&fencing.device[i], write_input(join, &fencing.device[i], true), NULL);
+		code = check_duplicate_devices(join);
+	for (int i = 0; i < fencing.count && code == EXIT_OK; i++) {
+		replace_unlimited_agent(join, &fencing.device[i]);
+		code = supply_password(&fencing.device[i]);
+		if (code == EXIT_OK)
+			code = join_bmc_test(join, &fencing.device[i]);
+	}
 	for (int i = 0; i < fencing.count && code == EXIT_OK; i++)
 		protect_password(&fencing.device[i]);
 	if (code == EXIT_OK && join->is_replacement)
@@ -445,7 +453,7 @@ enum exit_code join_check_fencing(struct join *join)
 }
 
 /* Prints only the address, " (ip=192.0.2.9)", because other parameters may be secret. */
-static void print_address(const struct fence_device *device)
+static void print_address(const struct join_device *device)
 {
 	for (int i = 0; i < device->params.count; i++) {
 		const char *param = device->params.word[i];
@@ -459,10 +467,12 @@ static void print_address(const struct fence_device *device)
 void join_describe_fencing(const struct join *join)
 {
 	for (int i = 0; i < fencing.count; i++) {
-		const struct fence_device *device = &fencing.device[i];
+		const struct join_device *device = &fencing.device[i];
 
 		printf("  %-8s is fenced by %s, which answers", device->target, device->agent);
 		print_address(device);
+		for (int j = 0; j < device->notes.count; j++)
+			printf("  %-8s %s\n", "", device->notes.word[j]);
 	}
 	if (join_options.disk)
 		printf("  %-8s are fenced by sbd on %s, and their watchdogs\n",
@@ -475,7 +485,7 @@ void join_plan_fencing_files(struct join *join)
 	struct plan *plan = &join->plan;
 
 	for (int i = 0; i < fencing.count; i++) {
-		const struct fence_device *device = &fencing.device[i];
+		const struct join_device *device = &fencing.device[i];
 
 		if (*device->password_file)
 			plan_add_step(plan, join->self, "install -D -m 600 %s " PASSWORD_FILE,
@@ -523,15 +533,16 @@ static const struct join_host *find_favoured_host(const struct join *join)
 }
 
 /* Adds the device as in the examples. Without a third vote, a delay decides the fencing race. */
-static void add_device(xmlNode *cib, const struct join *join, const struct fence_device *device)
+static const xmlNode *add_device(
+	xmlNode *cib, const struct join *join, const struct join_device *device)
 {
 	const struct words *params = &device->params;
 	const char *id = arena_printf("fence-%s", device->target);
 	xmlNode *set = add_primitive(cib, id, device->agent);
 
 	for (int i = 0; i < params->count; i++)
-		add_parameter(
-			set, fence_param_name(params->word[i]), masked_value(params->word[i]));
+		add_parameter(set, fence_param_name(params->word[i]),
+			join_device_masked_value(params->word[i]));
 	add_parameter(set, "pcmk_host_list", device->target);
 	/*
 	 * Otherwise the fencer adds port=HOST. The agent treats port as plug, and the last one
@@ -544,6 +555,7 @@ static void add_device(xmlNode *cib, const struct join *join, const struct fence
 	xml_add(draft_section(cib, "constraints"), "rsc_location", "id",
 		arena_printf("%s-elsewhere", id), "rsc", id, "node", device->target, "score",
 		"-INFINITY", NULL);
+	return set->parent;
 }
 
 bool join_adds_devices(void)
@@ -649,15 +661,18 @@ void join_plan_fencing(struct join *join)
 	if (join_options.disk)
 		plan_sbd_test(join);
 	for (int i = 0; i < fencing.count; i++) {
-		const struct fence_device *device = &fencing.device[i];
+		const struct join_device *device = &fencing.device[i];
 		struct plan_step *step = plan_add_step(
 			&join->plan, list_other_nodes(join, device->target), "%s", device->agent);
 
-		step->input = write_input(join, device, false);
+		step->input = join_device_input(join, device, "status", false);
 		step->title =
 			arena_printf("checking that the other nodes reach the fence device of %s",
 				device->target);
 	}
+	/* First, because a repeated join could not tell what is left over after the update. */
+	for (int i = 0; i < fencing.count; i++)
+		join_bmc_plan_cleanup(join, &fencing.device[i]);
 	plan_commit_update(&join->plan, draft_take_update(&devices), NULL);
 	/* The update keeps the password of an earlier call, which an agent prefers to the file. */
 	for (int i = 0; i < fencing.count && !join->is_new_cluster; i++)

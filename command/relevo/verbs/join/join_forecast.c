@@ -5,6 +5,7 @@
  */
 #include "verbs/join/join_forecast.h"
 
+#include "cib/fence_devices.h"
 #include "cib/fence_forecast.h"
 #include "cib/fence_levels.h"
 #include "cli/common.h"
@@ -70,6 +71,21 @@ static void check_node(const struct join *join, const struct fence_scenario *que
 				     : "correct the device, and check it with relevo doctor"));
 }
 
+static void check_limits(const xmlNode *cib, struct words *lines)
+{
+	const xmlNode *device = NULL;
+
+	while ((device = fence_device_next(cib, device)))
+		if (watchdog_levels_need_limit(device) && !fence_device_is_stopped(device))
+			words_add(lines,
+				arena_printf(
+					"the agent of fence device '%s' has no timeout, and Pacemaker before 2.1.6 cannot limit it, so a site that is lost with the device fails over minutes later (%s)",
+					xml_get(device, "id"),
+					xml_is(cib_agent(device), "type", "fence_redfish")
+						? "fence_bmc takes the same parameters"
+						: "relevo status shows the time"));
+}
+
 struct words join_forecast_fencing(const struct join *join, xmlNode *cib, const xmlNode *devices)
 {
 	struct words lines = { 0 };
@@ -84,5 +100,8 @@ struct words join_forecast_fencing(const struct join *join, xmlNode *cib, const 
 				&(struct fence_scenario){
 					.cib = cib, .node = xml_get(node, "uname") },
 				devices, &lines);
+	if (join->watchdog.change.wanted && manages_watchdog(join) &&
+		!join->watchdog.change.can_limit)
+		check_limits(cib, &lines);
 	return lines;
 }

@@ -31,14 +31,6 @@
 #define FOR_QNETD    "corosync-qnetd:corosync-qnetd "
 #define FOR_SBD      "sbd:sbd "
 
-/* The first line of a part of a host's reply. */
-static const char *read_line(const struct join_host *host, const char *name)
-{
-	const char *part = reply_text(host->reply, name);
-
-	return arena_printf("%.*s", (int)strcspn(part, "\n"), part);
-}
-
 /*
  * True if corosync.conf is missing or has only loopback addresses, as the distribution's file does.
  */
@@ -105,7 +97,7 @@ static enum exit_code check_xendomains(const struct join_host *host)
 
 static enum exit_code check_modular_libvirt(const struct join_host *host)
 {
-	const char *daemon = read_line(host, "modular");
+	const char *daemon = join_host_fact(host, "modular");
 
 	if (!*daemon || !host->runs_guests)
 		return EXIT_OK;
@@ -136,7 +128,7 @@ static enum exit_code check_packages(const struct join *join, const struct join_
 
 const char *join_tls_uri(const struct join_host *host)
 {
-	const char *uri = read_line(host, "uri");
+	const char *uri = join_host_fact(host, "uri");
 
 	return arena_printf("%.*s+tls://%s/system", (int)strcspn(uri, ":"), uri, host->name);
 }
@@ -166,7 +158,7 @@ static bool lists_this_host(const struct join *join, const struct join_host *hos
 /* A replacement must have the addresses of the old host, and must run nothing. */
 static enum exit_code check_replacement(const struct join *join, const struct join_host *host)
 {
-	const char *guests = read_line(host, "guests"), *runs = read_line(host, "runs");
+	const char *guests = join_host_fact(host, "guests"), *runs = join_host_fact(host, "runs");
 
 	if (!join->is_replacement || host != join->joining)
 		return EXIT_OK;
@@ -216,7 +208,7 @@ static const char *advise_on_other_cluster(const struct join *join, const struct
 static enum exit_code check_cluster_conf(const struct join *join, const struct join_host *host)
 {
 	const char *conf = reply_text(host->reply, "ring");
-	const char *resources = read_line(host, "resources");
+	const char *resources = join_host_fact(host, "resources");
 	bool is_default = is_default_conf(conf);
 
 	if (host == join->local)
@@ -339,7 +331,7 @@ static void read_ssh_addresses(struct join *join)
 	for (int i = 0; i < join->count; i++) {
 		struct join_host *host = &join->host[i];
 
-		if (host == join->local || sscanf(read_line(host, "from"), "%255s %*s %255s",
+		if (host == join->local || sscanf(join_host_fact(host, "from"), "%255s %*s %255s",
 						   host->ssh_source, host->ssh_address) != 2)
 			continue;
 		if (!*join->local->ssh_address)
@@ -415,7 +407,7 @@ static void find_second_link(struct join *join)
 static enum exit_code find_own_link(struct join_host *host)
 {
 	const struct words lines = reply_lines(host->reply, "addresses");
-	const char *uplink = read_line(host, "uplink");
+	const char *uplink = join_host_fact(host, "uplink");
 	char text[64], interface[64];
 	int best = -1;
 
@@ -523,9 +515,9 @@ enum exit_code join_read_hosts(struct join *join)
 		host->reply = calls[i].text;
 		if (code != EXIT_OK)
 			continue;
-		snprintf(host->uname, sizeof(host->uname), "%s", read_line(host, "uname"));
+		snprintf(host->uname, sizeof(host->uname), "%s", join_host_fact(host, "uname"));
 		snprintf(host->canonical, sizeof(host->canonical), "%s",
-			read_line(host, "canonical"));
+			join_host_fact(host, "canonical"));
 		if (host->is_node && !host->was_member)
 			host->name = spell_new_node(host);
 	}

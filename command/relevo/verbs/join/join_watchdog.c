@@ -234,6 +234,19 @@ static bool runs_as_wanted(struct join *join, const struct join_host *host)
 	       (!watchdog_needs_quorumd(join->conf) || is_fact(host, "wait_for_all"));
 }
 
+/* The oldest Pacemaker counts, because any node may coordinate a fencing. */
+static bool can_limit_agents(const struct join *join)
+{
+	if (join->cib)
+		return watchdog_levels_can_limit(
+			xml_get(xmlDocGetRootElement(join->cib), "crm_feature_set"));
+	for (int i = 0; i < join->count; i++)
+		if (join->host[i].is_node &&
+			!watchdog_levels_can_limit(join_host_fact(&join->host[i], "features")))
+			return false;
+	return true;
+}
+
 enum exit_code join_check_watchdog(struct join *join)
 {
 	struct join_watchdog *state = &join->watchdog;
@@ -241,6 +254,7 @@ enum exit_code join_check_watchdog(struct join *join)
 	enum exit_code code = EXIT_OK;
 
 	state->change.conf = join->conf;
+	state->change.can_limit = can_limit_agents(join);
 	state->change.hosts = join_names(join, JOIN_NODES);
 	state->restarts =
 		state->is_chosen && !join->is_new_cluster &&
