@@ -317,8 +317,11 @@ enum domain_storage domain_storage_check(
 	if (path && (strcmp(path, suspect) != 0 || completed != before))
 		since = began;
 	snprintf(value, sizeof(value), "%lld %llu %.1023s", since, completed, path ? path : "");
-	if (state_load(&state, name) == 0 && state_set(&state, KEY, path ? value : NULL) == 0)
+	if (state_load(&state, name) == 0 && state_set(&state, KEY, path ? value : NULL) == 0) {
+		if (path)
+			state_set_number(&state, KEY_FORFEITED, 0);
 		state_save_changes(&state);
+	}
 	if (!path)
 		return DOMAIN_STORAGE_WORKS;
 	domain_fail(domain, 0, "%s", path);
@@ -327,8 +330,8 @@ enum domain_storage domain_storage_check(
 
 /*
  * The new descriptor is read first, because a child that hangs with QEMU's would keep QEMU's lock.
- * Both are read twice, so that a fault that begins or ends meanwhile proves nothing. A cached file,
- * such as a CD image, is not the one that has paused the guest.
+ * Both are read twice, so that a fault that begins or ends meanwhile proves nothing. A cached
+ * read-only file, such as a CD image, is not the one that has paused the guest.
  */
 static bool fails_only_for_qemu(const struct domain_disk *disk, int process)
 {
@@ -342,8 +345,9 @@ static bool fails_only_for_qemu(const struct domain_disk *disk, int process)
 	if (own < 0 && errno != EBADF)
 		log_line(LOG_WARNING, "cannot check whether QEMU has lost its lock on '%s': %s",
 			disk->path, strerror(errno));
-	return own >= 0 && (fcntl(own, F_GETFL) & O_DIRECT) && read_first_block(own) == EIO &&
-	       read_first_block(fresh) == 0 && read_first_block(own) == EIO;
+	return own >= 0 && (disk->is_written || (fcntl(own, F_GETFL) & O_DIRECT)) &&
+	       read_first_block(own) == EIO && read_first_block(fresh) == 0 &&
+	       read_first_block(own) == EIO;
 }
 
 /* In a child. */
