@@ -385,11 +385,22 @@ static long sum_timeouts(const struct walk *walk, const xmlNode *level)
 
 	for (char *id = strtok_r(list, ", ", &rest); id; id = strtok_r(NULL, ", ", &rest)) {
 		const xmlNode *device = cib_find_primitive(walk->question->cib, id);
+		enum fence_obstacle obstacle = check_device(walk, device);
 
-		if (check_device(walk, device) == FENCE_OBSTACLE_NONE)
+		if (obstacle == FENCE_OBSTACLE_NONE || obstacle == FENCE_OBSTACLE_DEVICE_FAILED)
 			ms += fence_step_run(walk->question, device, action).allowed_ms;
 	}
 	return ms;
+}
+
+/* The fencer still calls a device whose monitor has failed. At worst that device is silent. */
+static long time_failed_device(struct walk *walk, const xmlNode *device, const char *action)
+{
+	struct fence_scenario silent = *walk->question;
+
+	silent.failure = FAILURE_SITE;
+	walk->has_called = true;
+	return fence_step_run(&silent, device, action).ms;
 }
 
 /* A level needs all its devices. True if the fencer ends with this level. */
@@ -410,6 +421,8 @@ static bool try_level(struct walk *walk)
 			return try_watchdog_level(walk);
 		if (step.obstacle == FENCE_OBSTACLE_NONE)
 			step = run_device(walk, device, action);
+		else if (step.obstacle == FENCE_OBSTACLE_DEVICE_FAILED)
+			step.ms = time_failed_device(walk, device, action);
 		walk->answer.ms += step.ms;
 		if (step.obstacle == FENCE_OBSTACLE_NONE) {
 			is_off = true;

@@ -25,6 +25,21 @@ static bool is_failure(const xmlNode *operation)
 		       !xml_is(operation, "rc-code", RC_PENDING));
 }
 
+static long long read_number(const xmlNode *operation, const char *name)
+{
+	return strtoll(xml_get(operation, name), NULL, 10);
+}
+
+/* All results of a recurring monitor have the same call-id. `one` may be NULL. */
+static bool is_later(const xmlNode *one, const xmlNode *other)
+{
+	if (!one)
+		return false;
+	if (read_number(one, "call-id") != read_number(other, "call-id"))
+		return read_number(one, "call-id") > read_number(other, "call-id");
+	return read_number(one, "last-rc-change") > read_number(other, "last-rc-change");
+}
+
 bool fence_state_has_failed(const xmlNode *device, const xmlNode *node)
 {
 	const xmlNode *status = xml_child(xmlDocGetRootElement(node->doc), "status");
@@ -32,18 +47,15 @@ bool fence_state_has_failed(const xmlNode *device, const xmlNode *node)
 	const xmlNode *history =
 		xml_child_by_id(xml_child(xml_child(state, "lrm"), "lrm_resources"), "lrm_resource",
 			xml_get(device, "id"));
-	long failed = 0, worked = 0;
+	const xmlNode *failed = NULL, *worked = NULL;
 
-	xml_each (operation, history, "lrm_rsc_op") {
-		long call = strtol(xml_get(operation, "call-id"), NULL, 10);
-
+	xml_each (operation, history, "lrm_rsc_op")
 		if (is_failure(operation))
-			failed = call > failed ? call : failed;
+			failed = is_later(failed, operation) ? failed : operation;
 		else if (xml_is(operation, "rc-code", "0") &&
 			 !xml_is(operation, "operation", "stop"))
-			worked = call > worked ? call : worked;
-	}
-	return failed > worked;
+			worked = is_later(worked, operation) ? worked : operation;
+	return failed && !is_later(worked, failed);
 }
 
 /* Each new DC writes the property, so it is missing only where no Pacemaker has run. */

@@ -271,8 +271,23 @@ static enum fence_obstacle ask_after(const char *operation)
 	return ask(cib, (struct fence_facts){ .uses_state = true }).obstacle;
 }
 
+static void test_failed_monitor(void)
+{
+	xmlNode *cib = make_cib(WAIT_20, BMC("kvm-1", PAIR("pcmk_reboot_retries", "1")),
+		LEVEL("target='kvm-1'", "1", "bmc-kvm-1") LEVEL("target='kvm-1'", "2", "watchdog"));
+
+	add_xml(cib, "status",
+		"<node_state id='2'><lrm><lrm_resources><lrm_resource id='bmc-kvm-1'>"
+		"<lrm_rsc_op operation='monitor' call-id='9' rc-code='0' last-rc-change='100'/>"
+		"<lrm_rsc_op operation='monitor' call-id='9' rc-code='1' last-rc-change='160'/>"
+		"</lrm_resource></lrm_resources></lrm></node_state>");
+	same(ask(cib, (struct fence_facts){ .uses_state = true }).ms, 28000,
+		"a device whose monitor keeps failing delays the watchdog");
+}
+
 int main(void)
 {
+	test_failed_monitor();
 	test_cases();
 	test_newer_fencer();
 	test_locations();
