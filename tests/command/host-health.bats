@@ -259,6 +259,7 @@ count_constraints() {
 	: <>/srv/images/nfs/web.img
 }
 
+# bats test_tags=night
 @test "io_timeout counts from when the VM suffers, not from when its directory began to hang" {
 	PARAMETER=io_timeout=45s pair
 	stand_in votes 'echo ok 3 2 1:1:a 2:1:b 3:1:c'
@@ -454,6 +455,7 @@ mirror() { # NAME
 	RESOURCES+="<clone id='$1-clone'><primitive id='$1' class='ocf' provider='relevo' type='mirror'>$XML</primitive></clone>"
 }
 
+# bats test_tags=night
 @test "a VM with hung storage stays while its host cannot be fenced, is needed for quorum, or has the only replica" {
 	host a -
 	host b -

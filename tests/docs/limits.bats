@@ -100,6 +100,7 @@ drive() { # FILE
 	refused '1 MiB' add db --import=db.xml
 }
 
+# bats test_tags=night
 @test "the name, addresses, ports, backends and certificate of a service" {
 	with_hosts 2
 	at=--address=192.0.2.100/24
