@@ -3,29 +3,39 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 #include <unistd.h>
 
 #include "base/child.h"
 #include "base/helper.h"
 #include "base/state.h"
 #include "fencing/fencing.h"
-#include "fencing/redfish.h"
+#include "net/redfish.h"
 
 #define ATTRIBUTE_MS 3000
 #define MONITOR_MS   16000 /* Pacemaker ends a monitor after 20 s by default */
 #define POWER_ON_MS  20000 /* for all that follows the fencing, because the failover waits */
+#define REFUSAL_MS   30000 /* for which monitors do not repeat a refused login */
+#define DOUBT_MS     10000 /* for which a system must read as Off if no ForceOff is answered */
+#define SETTLE_MS    2000  /* ... and after one is accepted */
 
 static struct {
 	const char *root, *system, *pin, *ca_file, *wanted_uuid;
 	bool is_secure, is_insecure;
 	long silence_ms; /* 0 once the BMC has answered */
 	char origin[REDFISH_ORIGIN_MAX];
-	long long fenced; /* the instant since which the fencer could go on, or 0 */
-	bool is_powering_on;
 
 	/* From the BMC's answers. */
 	char key[REDFISH_PIN_MAX], power[40], uuid[40], path[REDFISH_PATH_MAX];
 } bmc;
+
+/* The evidence of a fencing. */
+static struct {
+	bool has_seen_on;
+	long long off_since; /* the instant since which every reading was Off, or 0 */
+	long needed_ms;      /* how long that must last */
+	long long complete;  /* the instant since which the fencer could go on, or 0 */
+} proof = { .needed_ms = DOUBT_MS };
 
 static const struct param params[] = {
 	{
@@ -161,9 +171,10 @@ static int ask_bmc(const char *verb, const struct deadline *deadline, struct ans
 	struct deadline rest = *deadline;
 	int r;
 
-	if (bmc.fenced)
-		rest = deadline_slice(deadline,
-			bmc.fenced + POWER_ON_MS + fencing_settings.power_wait - deadline_now());
+	if (proof.complete)
+		rest = deadline_slice(deadline, proof.complete + POWER_ON_MS +
+							fencing_settings.power_wait -
+							deadline_now());
 	r = ask_helper(verb, &rest, said);
 	if (r == 0)
 		bmc.silence_ms = 0;
@@ -207,26 +218,53 @@ static int read_system(
 	return FENCE_PENDING;
 }
 
+static bool is_fencing(void)
+{
+	return fencing_delays(fencing_settings.action) ||
+	       strcasecmp(fencing_settings.action, "diag") == 0;
+}
+
+/*
+ * OpenBMC also says Off when it does not know the host's state. So the answer to ForceOff decides
+ * how long a fencing must read Off.
+ */
 static int state(const char *plug, const struct deadline *deadline, struct fence_answer *answer)
 {
 	int r = read_system("status", deadline, answer);
+	long long now = deadline_now();
 
 	(void)plug;
-	if (r == FENCE_OFF && !bmc.fenced && fencing_by_fencer())
-		bmc.fenced = deadline_now();
-	else if (r > 0 && r != FENCE_OFF && !bmc.is_powering_on)
-		bmc.fenced = 0;
-	return r;
+	proof.has_seen_on |= r == FENCE_ON;
+	if (r != FENCE_OFF || !proof.off_since)
+		proof.off_since = r == FENCE_OFF ? now : 0;
+	if (r != FENCE_OFF || !is_fencing())
+		return r;
+	if (now - proof.off_since < proof.needed_ms)
+		return FENCE_PENDING;
+	if (!proof.complete && fencing_by_fencer())
+		proof.complete = now;
+	return FENCE_OFF;
 }
 
 static int set(
 	const char *plug, bool on, const struct deadline *deadline, struct fence_answer *answer)
 {
 	struct answer said;
+	int r = ask_bmc(on ? "on" : "off", deadline, &said, answer);
 
 	(void)plug;
-	bmc.is_powering_on = on;
-	return ask_bmc(on ? "on" : "off", deadline, &said, answer);
+	if (on)
+		return r;
+	if (r == 0 || r == -EALREADY) {
+		proof.needed_ms = r == 0 && !proof.has_seen_on ? SETTLE_MS : 0;
+		proof.off_since = 0;
+	}
+	if (r == -EBUSY && !proof.has_seen_on && proof.needed_ms > SETTLE_MS)
+		proof.needed_ms = SETTLE_MS;
+	/* A BMC may refuse ForceOff in other words because the system is off. */
+	if (r == -EOPNOTSUPP)
+		state(plug, deadline, &(struct fence_answer){ "" });
+	return r == -EOPNOTSUPP && proof.off_since ? -EAGAIN : r;
 }
 
 static int dump(const char *plug, const struct deadline *deadline, struct fence_answer *answer)
@@ -261,15 +299,60 @@ static void publish_key(bool has_changed)
 		state_remove(name);
 }
 
+/* Enough to notice a new login, and too little to reveal the password. Never 0. */
+static long long sum_login(void)
+{
+	const char *const texts[] = { fencing_login.username, fencing_login.password };
+	unsigned sum = 0;
+
+	for (size_t i = 0; i < 2; i++)
+		for (const char *c = or_empty(texts[i]); *c; c++)
+			sum = (sum * 31 + (unsigned char)*c) % 4093;
+	return sum + 1LL;
+}
+
+/*
+ * Pacemaker repeats a failed monitor and start several times within seconds, and BMCs lock the
+ * account or the address after about three refused logins.
+ */
+static int monitor_for_fencer(const struct deadline *deadline, struct fence_answer *answer)
+{
+	char name[REDFISH_ORIGIN_MAX + 16];
+	struct state refusal;
+	int r;
+
+	snprintf(name, sizeof(name), "bmc-refused-%.280s", bmc.origin + strlen("https://"));
+	if (state_load(&refusal, name) == 0 && state_get_number(&refusal, "login") == sum_login() &&
+		deadline_now() - state_get_number(&refusal, "at") < REFUSAL_MS) {
+		snprintf(answer->text, sizeof(answer->text),
+			"BMC '%.64s' has just refused the user or the password", fencing_login.ip);
+		return -EACCES;
+	}
+	r = read_system("monitor", deadline_within(deadline, MONITOR_MS), answer);
+	if (r == -EACCES) {
+		state_set_number(&refusal, "login", sum_login());
+		state_set_number(&refusal, "at", deadline_now());
+		state_save(&refusal);
+	}
+	publish_key(r == -EKEYREVOKED && *bmc.key);
+	return r;
+}
+
 static int monitor(const struct deadline *deadline, struct fence_answer *answer)
 {
-	int r = read_system("monitor",
-		fencing_by_fencer() ? deadline_within(deadline, MONITOR_MS) : deadline, answer);
+	int r = fencing_by_fencer() ? monitor_for_fencer(deadline, answer)
+				    : read_system("monitor", deadline, answer);
 
-	if (fencing_by_fencer())
-		publish_key(r == -EKEYREVOKED && *bmc.key);
 	if (r == FENCE_PENDING && strcmp(bmc.power, "PoweringOff") != 0)
 		return -ENODATA;
+	/* A BMC may lack the UUID from its own reset until the next boot, so it may still fence. */
+	if (r > 0 && bmc.wanted_uuid && !redfish_uuid_is_set(bmc.uuid) && bmc.is_insecure &&
+		!bmc.pin) {
+		snprintf(answer->text, sizeof(answer->text),
+			"BMC '%.64s' shows no UUID, so nothing identifies the machine: set pinned_key",
+			fencing_login.ip);
+		return -ENODEV;
+	}
 	return r < 0 ? r : 0;
 }
 
@@ -342,8 +425,6 @@ static const struct fence_agent agent = {
 		   "ca_file=/etc/relevo/bmc-ca.pem",
 	.params = params,
 	.login = true,
-	/* OpenBMC reports the state of the host's firmware, and Off when it knows none. */
-	.off_may_be_stale = true,
 	.state = state,
 	.set = set,
 	.dump = dump,

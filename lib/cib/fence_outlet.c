@@ -145,12 +145,41 @@ static bool is_same_plug(const struct outlet *one, const struct outlet *other)
 	return !comparison.differs;
 }
 
+bool fence_find_redfish_origin(const xmlNode *device, char ret[REDFISH_ORIGIN_MAX])
+{
+	const struct outlet outlet = find_outlet((struct fence_call){ device, "" }, NULL);
+	long port = strtol(cib_parameter(device, "ipport"), NULL, 10);
+
+	return xml_is(cib_agent(device), "type", "fence_bmc") &&
+	       redfish_origin(outlet.address, port ? port : 443, ret) == 0;
+}
+
+static bool have_same_value(const xmlNode *one, const xmlNode *other, const char *name)
+{
+	return *cib_parameter(one, name) &&
+	       strcmp(cib_parameter(one, name), cib_parameter(other, name)) == 0;
+}
+
+/* A BMC can have several names. BMCs may share a factory key, and boards a UUID, but hardly both.
+ */
+static bool is_same_redfish_system(const xmlNode *one, const xmlNode *other)
+{
+	char first[REDFISH_ORIGIN_MAX], second[REDFISH_ORIGIN_MAX];
+
+	return fence_find_redfish_origin(one, first) && fence_find_redfish_origin(other, second) &&
+	       have_same_value(one, other, "systems_uri") &&
+	       (strcasecmp(first, second) == 0 || (have_same_value(one, other, "pinned_key") &&
+							  have_same_value(one, other, "uuid")));
+}
+
 bool fence_calls_share_outlet(struct fence_call one, struct fence_call other)
 {
 	auto_free char *port = fence_device_port(one.device, one.node);
 	auto_free char *other_port = fence_device_port(other.device, other.node);
 	const struct outlet first = find_outlet(one, port), second = find_outlet(other, other_port);
 
+	if (one.device != other.device && is_same_redfish_system(one.device, other.device))
+		return true;
 	if (!is_known(&first) || !is_known(&second) || !first.plugs != !second.plugs ||
 		strcasecmp(first.address, second.address) != 0)
 		return false;

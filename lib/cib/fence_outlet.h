@@ -6,10 +6,15 @@
 #include <libxml/tree.h>
 #include <stdbool.h>
 
+#include "net/redfish.h"
+
 struct fence_call {
 	const xmlNode *device;
 	const char *node; /* the target */
 };
+
+/* False unless the device is a fence_bmc with a valid address. */
+bool fence_find_redfish_origin(const xmlNode *device, char ret[REDFISH_ORIGIN_MAX]);
 
 /* True only if the configuration shows that both calls switch the same machine. */
 bool fence_calls_share_outlet(struct fence_call one, struct fence_call other);

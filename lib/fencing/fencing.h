@@ -36,8 +36,7 @@ struct fence_agent {
 	const char *example; /* for the manual page: NAME=VALUE as a user would set them */
 	/* The program's own parameters; each replaces the common one of the same name. */
 	const struct param *params;
-	bool login;            /* the device is reached by ip, username and password */
-	bool off_may_be_stale; /* so a plug that reads as off gets the command all the same */
+	bool login; /* the device is reached by ip, username and password */
 	/* Pairs of letters for the command line: another one, and that of the parameter it sets. */
 	const char *letters;
 

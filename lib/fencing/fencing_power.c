@@ -189,10 +189,6 @@ int fencing_switch(struct fencing_plugs *plugs, bool on)
 {
 	int wanted = on ? FENCE_ON : FENCE_OFF, r = compare_plugs(plugs, wanted);
 
-	if (r == FENCE_OFF && !on && plugs->agent->off_may_be_stale) {
-		command_plugs(plugs, false, &plugs->answer); /* many devices refuse it then */
-		r = compare_plugs(plugs, wanted);
-	}
 	if (r == wanted)
 		return 1;
 	if (r < 0 || r == FENCE_UNDONE)

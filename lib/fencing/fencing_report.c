@@ -146,11 +146,9 @@ static void explain_delay(void)
 		(double)fencing_settings.role_delay / 1000, workload_format(&workload, words));
 }
 
-static void explain_switch(const char *power, bool always)
+static void explain_switch(const char *power)
 {
-	if (!always)
-		printf("- read it: if it is %s already, that is all\n", power);
-	printf("- switch it %s\n", power);
+	printf("- read it: if it is %s already, that is all\n- switch it %s\n", power, power);
 	if (fencing_settings.power_wait)
 		printf("- wait %g s (power_wait)\n", (double)fencing_settings.power_wait / 1000);
 	printf("- read it repeatedly, for up to %g s (power_timeout), until it is %s\n",
@@ -177,13 +175,13 @@ void fencing_explain(const struct fencing_plugs *plugs, const char *action)
 	if (diag && !reboot)
 		return;
 	if (reboot || off)
-		explain_switch("off", plugs->agent->off_may_be_stale);
+		explain_switch("off");
 	if (reboot)
 		printf("- now it is fenced: the exit status is 0, whatever follows\n");
 	if (reboot && plugs->agent->comes_back && plugs->agent->comes_back())
 		printf("- it comes on again by itself\n");
 	else if (reboot || strcmp(action, "on") == 0)
-		explain_switch("on", false);
+		explain_switch("on");
 	if (!reboot)
 		printf("- exit status 0 only if the device confirms it%s\n",
 			off ? ": a plug that cannot be read is not off" : "");

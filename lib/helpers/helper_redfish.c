@@ -193,7 +193,7 @@ static int answer_system(void)
 	if (session.silence_ms || !*session.fields[REDFISH_SYSTEM] || is_verb("monitor"))
 		r = get_root(&root);
 	session.logs_in = true;
-	if (r == 0)
+	if (r == 0 || (r == -EOPNOTSUPP && *session.fields[REDFISH_SYSTEM]))
 		r = get_system(root, &system);
 	if (r < 0)
 		return helper_answer(-r, "%s", session.why);

@@ -30,6 +30,10 @@ teardown_file() {
 	stop_redfish /run/bmc-b
 }
 
+teardown() {
+	ip address delete 192.0.2.2/32 dev lo 2>/dev/null || true
+}
+
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	hostname a
@@ -93,6 +97,8 @@ planned() { # NAME VALUE
 	echo 11111111-2222-3333-4444-555555555555 >/run/bmc-b/uuid
 	refused "than that host, which has $UUID_B" "${BMCS[@]}"
 	plan "${BMCS[@]:1}" --bmc=a:127.0.0.21 "--fence=b: fence_bmc ip=127.0.0.22 username=cluster uuid=$(cat /run/bmc-b/uuid)"
+	echo 00000000-0000-0000-0000-000000000000 >/run/bmc-a/uuid
+	refused "have the same fence device" "${BMCS[@]:1}" --bmc=a:127.0.0.21,b:127.0.0.21:443
 	echo Off >/run/bmc-a/power
 	refused "reports that it is off" "${BMCS[@]}"
 	echo GPUs >/run/bmc-a/systems
@@ -126,6 +132,7 @@ running_with() { # AGENT NAME=VALUE...
 @test "a repeated join keeps the cluster's trust, and removes what another protocol has left" {
 	running_with fence_bmc "pinned_key=$(bmc_pin /run/bmc-b)"
 	refused "is not the pinned one" "${BMCS[@]}"
+	refused "is not the pinned one" "${BMCS[@]:1}" --bmc=b:127.0.0.22 '--fence=a: fence_bmc ip=127.0.0.21 username=cluster'
 	run -1 grep -v ' -$' /run/bmc-a/requests
 	running_with fence_bmc "pinned_key=$(bmc_pin /run/bmc-b)" uuid=11111111-2222-3333-4444-555555555555
 	plan "${BMCS[@]}"
@@ -133,26 +140,41 @@ running_with() { # AGENT NAME=VALUE...
 	running_with fence_bmc ca_file=/run/bmc-a/certificate.pem
 	plan "${BMCS[@]}"
 	run -1 grep -F "$(bmc_pin /run/bmc-a)" plan
-	running_with fence_ipmi ipport=623
+	running_with fence_ipmi ipport=623 ipaddr=127.0.0.23 passwd=old lanplus=1
 	plan "${BMCS[@]}"
-	grep -q '^relevo_cib_delete .*fence-a.*ipport' plan
+	[ "$(grep '^relevo_cib_delete .*fence-a' plan | grep -oE 'ipport|ipaddr|passwd|lanplus' | xargs)" = 'ipport ipaddr passwd' ]
+}
+
+@test "a replaced host does not keep the BMC of the old machine" {
+	running_with fence_bmc "pinned_key=$(bmc_pin /run/bmc-a)" uuid=11111111-2222-3333-4444-555555555555
+	sed -i "s/fence-a/fence-b/g; s/value='a'/value='b'/
+		/<node_state id=.2/s/in_ccm.*expected=.member./in_ccm='false' crmd='offline' join='down' expected='down'/" cib.xml
+	ip address add 192.0.2.2/32 dev lo
+	refused "'fence-b' switches another machine than the new 'b'" "${BMCS[@]:1}" --bmc=a:127.0.0.21
 }
 
 @test "the status of a cluster has the command that accepts a changed key" {
 	local old new monitor=(fence_bmc -a 127.0.0.21 -l cluster --password-file /run/password -o monitor)
+	local record="operation='monitor' call-id='5' op-status='0' interval='60000'"
 	old=$(bmc_pin /run/bmc-b) new=$(bmc_pin /run/bmc-a)
 	stand_in attrd_updater "printf '%s\n' \"\$@\" >$PWD/attribute"
 	PCMK_service=pacemaker-fenced run -1 "${monitor[@]}" --pinned-key "$old"
 	STATE_OF_B="<transient_attributes id='2'><instance_attributes id='status-2'>
 		<nvpair id='key' name='$(sed -n 2p attribute)' value='$(sed -n 4p attribute)'/></instance_attributes></transient_attributes>
-		<lrm id='2'><lrm_resources><lrm_resource id='fence-a' class='stonith' type='fence_bmc'><lrm_rsc_op id='fence-a_last_0'
-		operation='start' call-id='5' rc-code='1' op-status='0' interval='0'/></lrm_resource></lrm_resources></lrm>"
+		<lrm id='2'><lrm_resources><lrm_resource id='fence-a' class='stonith' type='fence_bmc'>
+		<lrm_rsc_op id='fence-a_monitor_60000' $record rc-code='0' last-rc-change='1000'/>
+		<lrm_rsc_op id='fence-a_last_failure_0' $record rc-code='1' last-rc-change='1060'/></lrm_resource></lrm_resources></lrm>"
 	running_with fence_bmc "pinned_key=$old"
 	run -1 relevo status
 	[[ $output == *"fence-a: cannot fence, because the key of its BMC has changed"*"pinned_key --parameter-value $new"* ]] || fail "$output"
+	STATE_OF_B=${STATE_OF_B/\'1000\'/\'1120\'} running_with fence_bmc "pinned_key=$old" # the monitor works again
+	run relevo status
+	[[ $output != *"key of its BMC"* ]] || fail "$output"
 	running_with fence_bmc "pinned_key=$new"
 	run relevo status
 	[[ $output != *"key of its BMC"* ]] || fail "$output"
+	plan "${BMCS[@]}"
+	grep -qx 'crm_resource --cleanup --resource fence-a --node b' plan
 	PCMK_service=pacemaker-fenced "${monitor[@]}" --pinned-key "$new"
 	grep -qx -e --delete attribute
 }

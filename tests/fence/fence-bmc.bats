@@ -87,13 +87,25 @@ has_had_no_login() { # DIRECTORY
 	done
 	fails_with "is missing" action=status
 	fails_with "is missing" action=monitor
+}
+
+@test "a system that reads as Off from the beginning gets ForceOff, and the answer decides" {
 	echo Off >$BMC/power
-	: >$BMC/resets
 	fence 2 action=status
+	fails_with "lacks a privilege" action=off "${GUEST[@]}"
+	fails_with "cannot prove that it is off" action=off power_timeout=1ms
 	fence 0 action=off
-	resets_are ForceOff
-	echo idrac >$BMC/vendor
-	fence 0 action=off
+	resets_are 'ForceOff ForceOff'
+	echo 100 >$BMC/busy
+	fails_with "HTTP 503" action=off power_timeout=1ms
+	rm $BMC/busy
+	echo On >$BMC/types
+	fails_with "does not offer" action=off power_timeout=1ms
+	rm $BMC/types
+	for vendor in idrac ilo4; do
+		echo $vendor >$BMC/vendor
+		fence 0 action=off power_timeout=1ms
+	done
 }
 
 @test "a system with another UUID is neither read nor switched" {
@@ -101,6 +113,9 @@ has_had_no_login() { # DIRECTORY
 	for action in status monitor off diag; do
 		fails_with "belongs to another machine" action=$action uuid=$uuid
 	done
+	echo 00000000-0000-0000-0000-000000000000 >$BMC/uuid
+	fence 0 action=monitor uuid=$uuid
+	fails_with "shows no UUID" action=monitor uuid=$uuid pinned_key= ssl_insecure=1
 	resets_are ''
 	echo $uuid >$BMC/uuid
 	echo supermicro >$BMC/vendor
@@ -110,6 +125,11 @@ has_had_no_login() { # DIRECTORY
 @test "a wrong password and a missing privilege have their own messages, and are not repeated" {
 	fails_with "refuses the user 'cluster' or the password (HTTP 401)" action=off password=wrong-w0rd
 	[ "$(grep -c ' cluster$' $BMC/requests)" = 1 ]
+	for _ in 1 2 3; do
+		PCMK_service=pacemaker-fenced fails_with "the password" action=monitor password=wrong-w0rd
+	done
+	[ "$(grep -c ' cluster$' $BMC/requests)" = 2 ]
+	PCMK_service=pacemaker-fenced fence 0 action=monitor
 	fails_with "user 'guest' lacks a privilege for /redfish/v1/Systems/1/Actions" action=off "${GUEST[@]}"
 	[ "$(grep -c ^POST $BMC/requests)" = 1 ]
 }

@@ -7,6 +7,7 @@
 #include "cib/fence_devices.h"
 #include "cib/fence_forecast.h"
 #include "cib/fence_levels.h"
+#include "cib/fence_outlet.h"
 #include "cib/fence_state.h"
 #include "cib/quorum_guard.h"
 #include "cli/common.h"
@@ -15,7 +16,7 @@
 #include "cluster/fencing/watchdog_state.h"
 #include "cluster/history.h"
 #include "cluster/node_status.h"
-#include "fencing/redfish.h"
+#include "net/redfish.h"
 
 /* A guest node is fenced by stopping its resource. */
 static bool needs_fencing(const struct cluster_state *cluster, int node)
@@ -125,12 +126,9 @@ void fencing_find_problems(struct finder *finder)
 /* The key that a failed monitor of fence_bmc has seen in place of the pinned one, or NULL. */
 static const char *find_changed_key(const xmlNode *cib, const xmlNode *device)
 {
-	const char *address = cib_parameter(device, *cib_parameter(device, "ip") ? "ip" : "ipaddr");
-	long port = strtol(cib_parameter(device, "ipport"), NULL, 10);
 	char origin[REDFISH_ORIGIN_MAX], name[REDFISH_ORIGIN_MAX + 16];
 
-	if (!xml_is(cib_agent(device), "type", "fence_bmc") ||
-		redfish_origin(address, port ? port : 443, origin) < 0)
+	if (!fence_find_redfish_origin(device, origin))
 		return NULL;
 	redfish_key_attribute(origin, name);
 	cib_each_node (node, cib) {
@@ -156,7 +154,7 @@ void fencing_find_changed_keys(struct finder *finder)
 		if (!key)
 			continue;
 		set_advice(finder,
-			"If the BMC has a new certificate, this accepts its key. Otherwise another machine answers at its address.",
+			"If the BMC has a new certificate, this accepts its key. After a new mainboard, run relevo join with --bmc instead. Otherwise another machine answers at its address.",
 			"crm_resource", "--resource", id, "--set-parameter", "pinned_key",
 			"--parameter-value", key, NULL);
 		command = arena_printf("%s", finder->command);

@@ -6,7 +6,7 @@
 #include <stdbool.h>
 
 #include "base/json.h"
-#include "fencing/redfish.h"
+#include "net/redfish.h"
 
 /* The object in a body, for json_decref(); or NULL. Bytes that are not UTF-8 are changed. */
 json_t *redfish_parse(char *body);

@@ -220,13 +220,24 @@ static bool await_retry(struct redfish_session *session)
 	return true;
 }
 
-static int explain_status(struct redfish_session *session, long status)
+/* iLO answers 400 where others answer 409, also for a while after a change of the power. */
+static int classify_status(const struct redfish_session *session, long status, bool is_post)
+{
+	if (status == 429 || status >= 500)
+		return -EAGAIN;
+	if (is_post && (strcasestr(session->body, "already") ||
+			       strstr(session->body, "InvalidOperationForSystemState")))
+		return -EALREADY;
+	if (status == 409)
+		return is_post ? -EBUSY : -EAGAIN;
+	return -EOPNOTSUPP;
+}
+
+static int explain_status(struct redfish_session *session, long status, bool is_post)
 {
 	const char *user = session->fields[REDFISH_USERNAME];
 	const char *password = session->fields[REDFISH_PASSWORD];
-	/* iLO answers 400 where others answer 409, also for a while after a change of the power. */
-	bool is_temporary = status == 409 || status == 429 || status >= 500 ||
-			    strstr(session->body, "InvalidOperationForSystemState");
+	int error = classify_status(session, status, is_post);
 	json_auto_t *body = redfish_parse(session->body);
 	const char *message = redfish_error(body);
 	char detail[200];
@@ -242,8 +253,8 @@ static int explain_status(struct redfish_session *session, long status)
 		return redfish_fail(session, -EPERM,
 			"user '%.64s' lacks a privilege for %.100s (%s)", user, session->path,
 			detail);
-	return redfish_fail(session, is_temporary ? -EAGAIN : -EOPNOTSUPP,
-		"the request for %.100s fails (%s)", session->path, detail);
+	return redfish_fail(
+		session, error, "the request for %.100s fails (%s)", session->path, detail);
 }
 
 /* A POST is not repeated here, because the caller reads the state before it tries again. */
@@ -263,7 +274,7 @@ static int exchange(struct redfish_session *session, const char *link, const cha
 		if (location && redirects++ < REDIRECTS_MAX)
 			r = follow_link(session, location);
 		else if (status < 500 || payload || !await_retry(session))
-			r = explain_status(session, status);
+			r = explain_status(session, status, payload);
 	}
 	return r;
 }

@@ -8,7 +8,7 @@
 
 #include "base/deadline.h"
 #include "base/json.h"
-#include "fencing/redfish.h"
+#include "net/redfish.h"
 
 #define REDFISH_REPLY_MAX (1 << 20)
 
@@ -40,8 +40,9 @@ int redfish_open(struct redfish_session *ret, const char *const fields[]);
 /*
  * A GET is repeated while the BMC is unavailable. 0, or -errno and the reason: -EKEYREJECTED
  * for a certificate that is not trusted, -EKEYREVOKED for another key than the pinned one, -EACCES
- * for a refused login, -EPERM for a missing privilege, -EAGAIN if the request may work later, and
- * -EOPNOTSUPP if it will not.
+ * for a refused login, -EPERM for a missing privilege, -EALREADY if the system's state forbids the
+ * request, -EBUSY for another conflict, -EAGAIN if the request may work later, and -EOPNOTSUPP if
+ * it will not.
  */
 int redfish_get(struct redfish_session *session, const char *link, json_t **ret);
 int redfish_post(struct redfish_session *session, const char *link, const char *payload);

@@ -5,7 +5,8 @@
 
 #include "cib/cib.h"
 #include "cib/fence_kinds.h"
-#include "fencing/redfish.h"
+#include "cib/fence_state.h"
+#include "net/redfish.h"
 #include "remote/cib_edits.h"
 #include "verbs/join/fence_params.h"
 
@@ -53,21 +54,29 @@ static const char *find_host_uuid(const struct join *join, const char *name)
 	return "";
 }
 
-/* The device that the cluster has for this very BMC, or NULL. A replaced host has another BMC. */
+bool join_bmc_is_foreign(const struct join *join, const xmlNode *device, const char *name)
+{
+	const char *own = find_host_uuid(join, name), *uuid = cib_parameter(device, "uuid");
+
+	return xml_is(cib_agent(device), "type", "fence_bmc") && *own && *uuid &&
+	       !redfish_uuid_equal(own, uuid);
+}
+
+/* The device that the cluster has for this very BMC, or NULL. A replaced host may have another BMC.
+ */
 static const xmlNode *find_same_bmc(
 	const struct join *join, const struct join_device *device, const char *agent)
 {
 	const xmlNode *old = find_old_device(join, device);
-	const char *own = find_host_uuid(join, device->target);
+	const char *name = device->target;
 
-	if (!old || !xml_is(old, "type", agent) ||
-		(join->is_replacement && host_name_equal(device->target, join->joining->name)) ||
-		(*own && *cib_parameter(old, "uuid") &&
-			!redfish_uuid_equal(own, cib_parameter(old, "uuid"))))
+	if (!old || !xml_is(old, "type", agent) || join_bmc_is_foreign(join, old, name) ||
+		strcmp(cib_parameter(old, "ip"), fence_params_get(&device->params, "ip")) != 0)
 		return NULL;
-	return strcmp(cib_parameter(old, "ip"), fence_params_get(&device->params, "ip")) == 0
-		       ? old
-		       : NULL;
+	if (!join->is_replacement || !host_name_equal(name, join->joining->name))
+		return old;
+	return redfish_uuid_equal(find_host_uuid(join, name), cib_parameter(old, "uuid")) ? old
+											  : NULL;
 }
 
 const char *join_bmc_find_old_node(const struct join *join)
@@ -131,7 +140,19 @@ static enum exit_code check_state(const struct join *join, struct join_device *d
 	return join_device_judge(device, reply, NULL);
 }
 
-/* `reply` is that of the action identify. It names no system unless a parameter has given trust. */
+/* The action identify names no system unless a parameter has given trust. Then the key is pinned.
+ */
+static struct join_device_reply identify_system(const struct join *join, struct join_device *device)
+{
+	struct join_device_reply reply = call_agent(join, device, "identify");
+
+	if (reply.status != 0 || *read_value(reply, "systems_uri"))
+		return reply;
+	words_add(&device->params, arena_printf("pinned_key=%s", read_value(reply, "pinned_key")));
+	return call_agent(join, device, "identify");
+}
+
+/* `reply` is that of identify_system(). */
 static enum exit_code adopt_redfish(
 	const struct join *join, struct join_device *device, struct join_device_reply reply)
 {
@@ -143,10 +164,6 @@ static enum exit_code adopt_redfish(
 		return cli_error(0, "upgrade the package relevo there",
 			"nothing was done: relevo on '%s' is too old for the Redfish BMC of '%s'",
 			old_node, device->target);
-	if (reply.status == 0 && !*read_value(reply, "systems_uri")) {
-		words_add(params, arena_printf("pinned_key=%s", read_value(reply, "pinned_key")));
-		reply = call_agent(join, device, "identify");
-	}
 	if (find_same_bmc(join, device, "fence_bmc"))
 		hint = arena_printf(
 			"crm_resource --resource fence-%s --set-parameter NAME --parameter-value VALUE changes the device",
@@ -167,17 +184,41 @@ static enum exit_code adopt_redfish(
 	return code == EXIT_OK ? check_state(join, device) : code;
 }
 
-/* A repeated --bmc trusts what the cluster trusts, so it cannot accept a changed key by accident.
+/* True if the new parameters say the same in another way. An agent might prefer the old one. */
+static bool is_superseded(const struct words *params, const char *name)
+{
+	static const char *const groups[] = { "ip ipaddr", "username login",
+		"systems_uri systems-uri", "redfish_uri redfish-uri",
+		"password passwd password_file password_script passwd_script" };
+
+	for (size_t i = 0; i < ARRAY_SIZE(groups); i++) {
+		const struct words *names = words_split(groups[i]);
+
+		for (int j = 0; j < names->count && words_contain(names, name); j++)
+			if (*fence_params_get(params, names->word[j]))
+				return true;
+	}
+	return false;
+}
+
+static bool names_trust(const struct words *params)
+{
+	return *fence_params_get(params, "pinned_key") || *fence_params_get(params, "ca_file") ||
+	       *fence_params_get(params, "ssl_insecure") || *fence_params_get(params, "ssl_secure");
+}
+
+/* A repeated join trusts what the cluster trusts, so it cannot accept a changed key by accident.
  */
 static void inherit_redfish(const xmlNode *old, struct join_device *device)
 {
 	device->agent = "fence_bmc";
 	for (size_t i = 0; i < ARRAY_SIZE(redfish_params); i++)
-		if (*cib_parameter(old, redfish_params[i]))
+		if (*cib_parameter(old, redfish_params[i]) &&
+			!*fence_params_get(&device->params, redfish_params[i]) &&
+			!is_superseded(&device->params, redfish_params[i]))
 			words_add(&device->params, arena_printf("%s=%s", redfish_params[i],
 							   cib_parameter(old, redfish_params[i])));
-	if (!*cib_parameter(old, "pinned_key") && !*cib_parameter(old, "ca_file") &&
-		!*cib_parameter(old, "ssl_insecure") && !*cib_parameter(old, "ssl_secure"))
+	if (!names_trust(&device->params))
 		words_add(&device->params, "ssl_secure=1");
 }
 
@@ -186,7 +227,7 @@ static bool has_answered(struct join_device_reply reply)
 	return reply.status == 0 || reply.status == 2;
 }
 
-/* IPMI gets its whole time if it has worked before, or if Redfish does not answer either. */
+/* IPMI gets its whole time if it has worked before, or if Redfish does not work either. */
 static enum exit_code find_protocol(const struct join *join, struct join_device *device)
 {
 	bool has_worked = find_same_bmc(join, device, "fence_ipmi");
@@ -194,17 +235,24 @@ static enum exit_code find_protocol(const struct join *join, struct join_device 
 	struct join_device_reply ipmi =
 		has_worked ? call_agent(join, device, "status") : ask_impatiently(join, device);
 	bool was_silent = deadline_now() - began >= SILENCE_S * 1000LL;
+	struct join_device other = { .target = device->target,
+		.agent = "fence_bmc",
+		.finds_protocol = true,
+		.is_tested = true };
 	struct join_device_reply redfish;
 
 	if (has_answered(ipmi))
 		return join_device_judge(device, ipmi, NULL);
-	redfish = join_device_call("fence_bmc", join_device_input(join, device, "identify", true));
-	if (redfish.status == 0) {
-		device->agent = "fence_bmc";
+	memcpy(other.password_file, device->password_file, sizeof(other.password_file));
+	for (int i = 0; i < device->params.count; i++)
+		words_add(&other.params, device->params.word[i]);
+	redfish = identify_system(join, &other);
+	if (was_silent && !has_worked && (redfish.status != 0 || join_bmc_find_old_node(join)))
+		ipmi = call_agent(join, device, "status");
+	if (!has_answered(ipmi) && *fence_params_get(&other.params, "pinned_key")) {
+		*device = other;
 		return adopt_redfish(join, device, redfish);
 	}
-	if (was_silent && !has_worked)
-		ipmi = call_agent(join, device, "status");
 	ipmi.reason = arena_printf("%s; %s", ipmi.reason, redfish.reason);
 	return join_device_judge(device, ipmi,
 		was_silent && !has_answered(ipmi)
@@ -220,10 +268,11 @@ enum exit_code join_bmc_test(const struct join *join, struct join_device *device
 	if (device->is_tested)
 		return EXIT_OK;
 	device->is_tested = true;
-	if (device->finds_protocol && old)
+	if (old && (device->finds_protocol || (strcmp(device->agent, "fence_bmc") == 0 &&
+						      !names_trust(&device->params))))
 		inherit_redfish(old, device);
 	if (strcmp(device->agent, "fence_bmc") == 0)
-		return adopt_redfish(join, device, call_agent(join, device, "identify"));
+		return adopt_redfish(join, device, identify_system(join, device));
 	if (device->finds_protocol)
 		return find_protocol(join, device);
 	if (strcmp(device->agent, "fence_ipmi") == 0) /* its monitor checks the privilege level */
@@ -232,19 +281,54 @@ enum exit_code join_bmc_test(const struct join *join, struct join_device *device
 			       : code;
 }
 
-void join_bmc_plan_cleanup(struct join *join, const struct join_device *device)
+static bool is_redfish_agent(const char *agent)
+{
+	return strcmp(agent, "fence_bmc") == 0 || strcmp(agent, "fence_redfish") == 0;
+}
+
+struct cleanup {
+	const struct join_device *device;
+	bool was_redfish, is_updated;
+	struct words xpaths;
+};
+
+/*
+ * The port of the other protocol goes before the update, because a repeated join could not tell
+ * afterwards that it is left over. The old device keeps all else until it is replaced.
+ */
+static void select_leftover(const char *name, void *data)
+{
+	struct cleanup *cleanup = data;
+	const struct join_device *device = cleanup->device;
+	bool is_redfish = is_redfish_agent(device->agent), is_left = false, goes_first;
+
+	for (size_t i = 0; i < ARRAY_SIZE(redfish_params); i++)
+		is_left |= strcmp(name, redfish_params[i]) == 0 &&
+			   (strcmp(device->agent, "fence_bmc") == 0 ||
+				   is_redfish != cleanup->was_redfish);
+	goes_first = is_redfish != cleanup->was_redfish && is_left && strcmp(name, "ipport") == 0;
+	if ((is_left || is_superseded(&device->params, name)) &&
+		goes_first != cleanup->is_updated && !*fence_params_get(&device->params, name))
+		words_add_once(&cleanup->xpaths,
+			arena_printf("//primitive[@id='fence-%s']//nvpair[@name='%s']",
+				device->target, name));
+}
+
+void join_bmc_plan_cleanup(struct join *join, const struct join_device *device, bool is_updated)
 {
 	const xmlNode *old = find_old_device(join, device);
-	struct words xpaths = { 0 };
+	struct cleanup cleanup = { .device = device, .is_updated = is_updated };
 
-	if (!old || (!xml_is(old, "type", "fence_bmc") && strcmp(device->agent, "fence_bmc") != 0))
+	if (!old)
 		return;
-	for (size_t i = 0; i < ARRAY_SIZE(redfish_params); i++)
-		if (*cib_parameter(old, redfish_params[i]) &&
-			!*fence_params_get(&device->params, redfish_params[i]))
-			words_add(&xpaths,
-				arena_printf("//primitive[@id='fence-%s']//nvpair[@name='%s']",
-					device->target, redfish_params[i]));
-	if (xpaths.count)
-		plan_add_commands(&join->plan, join->self, edit_delete_each(&xpaths));
+	cleanup.was_redfish = is_redfish_agent(xml_get(old, "type"));
+	cib_each_option(old, "instance_attributes", select_leftover, &cleanup);
+	if (cleanup.xpaths.count)
+		plan_add_commands(&join->plan, join->self, edit_delete_each(&cleanup.xpaths));
+	/* A new password in the file changes no parameter, so Pacemaker would not try again. */
+	cib_each_node (node, xmlDocGetRootElement(join->cib))
+		if (is_updated && fence_state_has_failed(old, node))
+			plan_add_step(&join->plan, join->self,
+				"crm_resource --cleanup --resource %s --node %s",
+				xml_get(old, "id"), xml_get(node, "uname"));
 }

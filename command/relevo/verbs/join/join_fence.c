@@ -260,6 +260,12 @@ static enum exit_code test_existing_devices(struct join *join)
 			constraints_forbid(device, join->self) || strchr(type, '/') ||
 			strcmp(type, "fence_ring") == 0 || (has_own_id && find_device(name)))
 			continue;
+		if (join_bmc_is_foreign(join, device, name))
+			return cli_error(0,
+				arena_printf("--bmc=%s:ADDRESS, or --fence='%s: fence_bmc ...'",
+					name, name),
+				"nothing was done: fence device '%s' switches another machine than the new '%s'",
+				id, name);
 		input.text = arena_printf("action=status\nport=%s\n",
 			join_device_port(join, cib_parameter(device, "pcmk_host_map"), name));
 		cib_each_option(device, "instance_attributes", add_agent_option, &input);
@@ -445,6 +451,8 @@ enum exit_code join_check_fencing(struct join *join)
 		if (code == EXIT_OK)
 			code = join_bmc_test(join, &fencing.device[i]);
 	}
+	if (code == EXIT_OK) /* again, with what the BMCs have told about themselves */
+		code = check_duplicate_devices(join);
 	for (int i = 0; i < fencing.count && code == EXIT_OK; i++)
 		protect_password(&fencing.device[i]);
 	if (code == EXIT_OK && join->is_replacement)
@@ -670,17 +678,11 @@ void join_plan_fencing(struct join *join)
 			arena_printf("checking that the other nodes reach the fence device of %s",
 				device->target);
 	}
-	/* First, because a repeated join could not tell what is left over after the update. */
 	for (int i = 0; i < fencing.count; i++)
-		join_bmc_plan_cleanup(join, &fencing.device[i]);
+		join_bmc_plan_cleanup(join, &fencing.device[i], false);
 	plan_commit_update(&join->plan, draft_take_update(&devices), NULL);
-	/* The update keeps the password of an earlier call, which an agent prefers to the file. */
-	for (int i = 0; i < fencing.count && !join->is_new_cluster; i++)
-		if (fencing.device[i].password || *fencing.device[i].password_file)
-			plan_add_commands(&join->plan, join->self,
-				edit_delete(arena_printf(
-					"//primitive[@id='fence-%s']//nvpair[@name='password' or @name='passwd']",
-					fencing.device[i].target)));
+	for (int i = 0; i < fencing.count; i++)
+		join_bmc_plan_cleanup(join, &fencing.device[i], true);
 	if (join->is_replacement && join->watchdog.was_on) /* it may have another BMC */
 		plan_add_commands(&join->plan, join->self,
 			edit_node_attribute(
