@@ -101,7 +101,8 @@ const char *xml_get(const xmlNode *node, const char *name)
 	for (; attribute; attribute = attribute->next) {
 		const xmlNode *text = attribute->children;
 
-		if (strcmp((const char *)attribute->name, name) != 0)
+		if (*(const char *)attribute->name != *name ||
+			strcmp((const char *)attribute->name, name) != 0)
 			continue;
 		if (text && text->type == XML_TEXT_NODE && !text->next && text->content)
 			return (const char *)text->content;

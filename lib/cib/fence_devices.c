@@ -11,6 +11,7 @@
 #include "base/cleanup.h"
 #include "base/value.h"
 #include "base/xml.h"
+#include "base/xml_index.h"
 #include "cib/cib.h"
 #include "cib/fence_devices.h"
 #include "cib/fence_kinds.h"
@@ -203,6 +204,44 @@ long fence_device_base_delay(const xmlNode *device, const char *node)
 		text += word;
 	}
 	return 0;
+}
+
+/* Adds each word of a list or a map. Some of them are ports, which only adds candidates. */
+static void add_words(struct xml_keys *keys, const char *text, const char *separators, bool is_list)
+{
+	while (*(text += strspn(text, separators))) {
+		size_t length = strcspn(text, separators);
+		auto_free char *word =
+			strndup(text, is_list ? strspn(text, NAME_CHARACTERS) : length);
+
+		xml_keys_add(keys, word);
+		text += length;
+	}
+}
+
+static void add_targets(struct xml_keys *keys, const xmlNode *device)
+{
+	const char *check = cib_parameter(device, "pcmk_host_check");
+	const char *list = cib_parameter(device, "pcmk_host_list");
+	const char *map = cib_parameter(device, "pcmk_host_map");
+
+	if ((*check && strcasecmp(check, "static-list") != 0) || (!*list && !*map)) {
+		xml_keys_add(keys, NULL);
+		return;
+	}
+	add_words(keys, list, " \t\r\n,;", true);
+	add_words(keys, map, ":=; \t", false);
+}
+
+const xmlNode *fence_device_next_for(const xmlNode *cib, const char *node, const xmlNode *last)
+{
+	static const struct xml_index by_target = { .next = fence_device_next,
+		.add_keys = add_targets };
+
+	do
+		last = xml_lookup(&by_target, cib, node, last);
+	while (last && !fence_device_is_for(last, node));
+	return last;
 }
 
 bool fence_device_is_for_host(const xmlNode *device, const char *node)

@@ -15,6 +15,9 @@
 /* The first device (NULL), or the one after `last`, also a stopped one; NULL at the end. */
 const xmlNode *fence_device_next(const xmlNode *cib, const xmlNode *last);
 
+/* The same among the devices for which fence_device_is_for() is true. */
+const xmlNode *fence_device_next_for(const xmlNode *cib, const char *node, const xmlNode *last);
+
 /* True for a device that is stopped: the fencer does not know it. */
 bool fence_device_is_stopped(const xmlNode *device);
 

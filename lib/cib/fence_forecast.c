@@ -38,6 +38,7 @@ struct walk {
 	bool has_called;      /* an agent was called */
 	bool is_guessed;      /* a time was not known */
 	const char *victim;   /* the other node that a device may switch off instead */
+	struct fence_call known[8]; /* the first devices that were run, each with its victim */
 	struct fence_prospect answer;
 };
 
@@ -154,17 +155,30 @@ static bool is_used_for(const struct walk *walk, const xmlNode *device, const xm
 static const char *find_victim(const struct walk *walk, const xmlNode *device)
 {
 	const struct fence_call call = { device, walk->question->node };
-	const xmlNode *twin = NULL;
 
-	while ((twin = fence_device_next(walk->question->cib, twin)))
-		cib_each_node (node, walk->question->cib) {
-			const struct fence_call other = { twin, xml_get(node, "uname") };
+	cib_each_node (node, walk->question->cib) {
+		struct fence_call other = { .node = xml_get(node, "uname") };
 
-			if (node != walk->target && fence_calls_share_outlet(call, other) &&
-				is_used_for(walk, twin, node))
+		while (node != walk->target &&
+			(other.device = fence_device_next_for(
+				 walk->question->cib, other.node, other.device)))
+			if (fence_calls_share_outlet(call, other) &&
+				is_used_for(walk, other.device, node))
 				return other.node;
-		}
+	}
 	return NULL;
+}
+
+/* Without levels, each peer tries the same few devices. */
+static const char *recall_victim(struct walk *walk, const xmlNode *device)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(walk->known); i++) {
+		if (!walk->known[i].device)
+			walk->known[i] = (struct fence_call){ device, find_victim(walk, device) };
+		if (walk->known[i].device == device)
+			return walk->known[i].node;
+	}
+	return find_victim(walk, device);
 }
 
 /*
@@ -194,7 +208,7 @@ static struct fence_step run_device(struct walk *walk, const xmlNode *device, co
 	walk->answer.ms += delay_s < FENCE_LONGEST_MS / 1000 ? 1000 * delay_s : FENCE_LONGEST_MS;
 	walk->has_called = true;
 	walk->is_guessed |= step.is_guessed;
-	walk->victim = step.obstacle == FENCE_OBSTACLE_NONE ? find_victim(walk, device) : NULL;
+	walk->victim = step.obstacle == FENCE_OBSTACLE_NONE ? recall_victim(walk, device) : NULL;
 	if (walk->victim)
 		step.obstacle = FENCE_OBSTACLE_SHARED_PLUG;
 	if (step.obstacle == FENCE_OBSTACLE_NONE && fence_kind_of(device)->effect == EFFECT_PILL &&
@@ -466,7 +480,8 @@ static struct effort try_peer(struct walk *walk, const xmlNode *peer)
 	struct effort effort = { 0 };
 	const xmlNode *device = NULL;
 
-	while ((device = fence_device_next(walk->question->cib, device))) {
+	while ((device =
+			fence_device_next_for(walk->question->cib, walk->question->node, device))) {
 		struct fence_step step;
 
 		if (!is_for_target(walk, device) || fence_device_is_stopped(device) ||
@@ -563,8 +578,11 @@ bool fence_forecast_uses(const struct fence_scenario *question, const struct fen
 	if (answer->obstacle != FENCE_OBSTACLE_NONE || !fence_device_is_for(device, question->node))
 		return false;
 	walk = begin_walk(question);
+	/* A device that would hit another host, or report a false success, is an obstacle of the
+	 * answer. */
 	if (answer->level ? !fence_level_has_device(answer->level, xml_get(device, "id"))
-			  : !can_switch_off(&walk, device))
+			  : fence_step_run(question, device, walk.action).obstacle !=
+				    FENCE_OBSTACLE_NONE)
 		return false;
 	return check_device(&walk, device) == FENCE_OBSTACLE_NONE && is_peer(&walk, node) &&
 	       may_use(&walk, device, node);

@@ -148,8 +148,7 @@ void fencing_find_changed_keys(struct finder *finder)
 	const xmlNode *cib = finder->query->cluster.cib, *device = NULL;
 
 	while ((device = fence_device_next(cib, device))) {
-		const char *id = xml_get(device, "id"), *key = find_changed_key(cib, device),
-			   *command;
+		const char *id = xml_get(device, "id"), *key = find_changed_key(cib, device);
 
 		if (!key)
 			continue;
@@ -157,10 +156,8 @@ void fencing_find_changed_keys(struct finder *finder)
 			"If the BMC has a new certificate, this accepts its key. After a new mainboard, run relevo join with --bmc instead. Otherwise another machine answers at its address.",
 			"crm_resource", "--resource", id, "--set-parameter", "pinned_key",
 			"--parameter-value", key, NULL);
-		command = arena_printf("%s", finder->command);
 		report_problem(finder, PROBLEM_BMC_KEY, about_resource(id),
-			"cannot fence, because the key of its BMC has changed (to accept it: %s)",
-			command);
+			"cannot fence, because the key of its BMC has changed");
 	}
 }
 
@@ -187,7 +184,7 @@ static json_t *devices_json(
 	json_t *devices = json_object();
 	const xmlNode *device = NULL;
 
-	while ((device = fence_device_next(question->cib, device))) {
+	while ((device = fence_device_next_for(question->cib, question->node, device))) {
 		json_t *users = json_array();
 
 		cib_each_node (node, question->cib)
