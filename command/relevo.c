@@ -30,33 +30,44 @@ static const struct subcommand *const subcommands[] = {
 	&log_subcommand,
 	&doctor_subcommand,
 	&health_subcommand,
-	&drill_subcommand,
-	&start_subcommand,
-	&stop_subcommand,
-	&restart_subcommand,
-	&move_subcommand,
-	&drain_subcommand,
-	&join_subcommand,
-	&leave_subcommand,
 	&metrics_subcommand,
-	&snapshot_subcommand,
-	&rollback_subcommand,
-	&backup_subcommand,
-	&restore_subcommand,
+	&notify_subcommand,
 	&add_subcommand,
 	&change_subcommand,
 	&remove_subcommand,
 	&serve_subcommand,
+	&start_subcommand,
+	&stop_subcommand,
+	&restart_subcommand,
+	&move_subcommand,
 	&console_subcommand,
-	&notify_subcommand,
-	&shutdown_subcommand,
+	&snapshot_subcommand,
+	&rollback_subcommand,
+	&backup_subcommand,
+	&restore_subcommand,
 	&verify_subcommand,
 	&recover_subcommand,
+	&join_subcommand,
+	&leave_subcommand,
+	&drain_subcommand,
+	&shutdown_subcommand,
+	&drill_subcommand,
 	NULL,
 };
 
+/* The headings of --help, each above the first subcommand of its group. */
+static const struct {
+	const struct subcommand *first;
+	const char *heading;
+} groups[] = {
+	{ &status_subcommand, "Monitoring" },
+	{ &add_subcommand, "VMs and services" },
+	{ &snapshot_subcommand, "Data" },
+	{ &join_subcommand, "Hosts and sites" },
+};
+
 static const char description[] =
-	"relevo sets up, monitors and maintains a high availability cluster of virtual machines at two sites, based on Pacemaker, DRBD and libvirt. "
+	"relevo sets up, monitors and maintains a high availability cluster of virtual machines, in a pool of hosts or at two sites, based on Pacemaker, DRBD and libvirt. "
 	"Run it on any cluster node, as root or as a member of the group haclient. "
 	"A subcommand changes nothing unless its description says so.";
 
@@ -76,11 +87,15 @@ static const struct param *first_option(const struct subcommand *subcommand)
 
 static void print_help(FILE *to)
 {
-	fputs("usage: relevo SUBCOMMAND [OPTION ...]\nManages a high availability cluster of virtual machines at two sites.\n",
+	fputs("usage: relevo SUBCOMMAND [OPTION ...]\nManages a high availability cluster of virtual machines.\n",
 		to);
-	for (const struct subcommand *const *subcommand = subcommands; *subcommand; subcommand++)
+	for (const struct subcommand *const *subcommand = subcommands; *subcommand; subcommand++) {
+		for (size_t i = 0; i < ARRAY_SIZE(groups); i++)
+			if (groups[i].first == *subcommand)
+				fprintf(to, "\n%s:\n", groups[i].heading);
 		fprintf(to, "  %-8s %s\n", (*subcommand)->name, (*subcommand)->summary);
-	fputs("relevo SUBCOMMAND --help describes a subcommand, with examples.\n", to);
+	}
+	fputs("\nrelevo SUBCOMMAND --help describes a subcommand, with examples.\n", to);
 }
 
 static void print_subcommand_help(const struct subcommand *subcommand, FILE *to)

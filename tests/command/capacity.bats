@@ -322,7 +322,7 @@ start_pool() {
 	seconds=$({ time status >said || :; } 2>&1)
 	output=$(<said)
 	[ "$(sed -n '2,10s/ .*//p' said | xargs)" = "d1 d3 d2 i1 i3 i2 i4 t1 t2" ] || fail "$output"
-	[ "$(awk '$2 == "guest" { print $4 }' said | uniq | xargs)" = "d1 d2 i1 i3 i2 t1 t2" ] || fail "$output"
+	awk '$2 == "guest" { print $1 }' said | sort --check --version-sort
 	has '^i4 +lan +south +online, spare +0 +64 GiB$'
 	[ "$(json "nodes['i4']['zone'], nodes['i4']['spare']")" = "lan True" ]
 	run status --html

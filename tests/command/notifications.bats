@@ -239,7 +239,7 @@ trust_certificate() {
 
 @test "each chat service shows the longest message, in which a cluster's name stays text" {
 	# Pacemaker 2.1.5 does not escape what follows a non-ASCII character.
-	CLUSTER='&lt;!channel> @everyone ``` \ " *ü*' write_cib a virtual-machine-{001..090}
+	CLUSTER='&lt;!channel> @everyone ``` \ " *ü*' write_cib a virtual-machine-{001..090}-of-the-accounting-department
 	configure "\"webhook\": \"$CHAT/slack/x\""
 	check a
 	pass_seconds 20
@@ -251,7 +251,7 @@ trust_certificate() {
 		cp before run-a/notify-webhook
 		configure "\"webhook\": \"$CHAT/$service/x\", \"receiver\": \"$service\""
 		check a
-		received '"[<!channel> @everyone " in m["text"] and " \\ \" *ü*] Down: virtual-machine-001, " in m["text"]
+		received '"[<!channel> @everyone " in m["text"] and " \\ \" *ü*] Down: virtual-machine-001-" in m["text"]
 			and "Not running: virtual-machine-020" in m["text"] and "[Shortened." in m["text"]
 			and not m.get("mentions") and not m.get("is_split") and m.get("priority", "high") == "high"
 			and (m["service"] in ("teams", "ntfy") or m["text"].count("```") == 2)'

@@ -58,7 +58,7 @@ refused() { # WORDS COMMAND...
 	refused "colour" relevo status --colour
 	refused "timeout" relevo status --timeout=soon
 	refused "leaves the cluster no time" relevo status --timeout=0
-	refused "takes options alone, not 1 operand" relevo status a
+	refused "takes options alone, not 1 operand" relevo metrics a
 	refused "'output' has no value" relevo metrics --output=
 	as_cluster
 	refused "cannot write '/run': Is a directory" relevo metrics --output=/run
@@ -124,33 +124,6 @@ refused() { # WORDS COMMAND...
 	PATH=$PWD/bin:$PATH run relevo status
 	umount -l /run/relevo
 	[ -z "$(copies)" ] || fail "$(copies)"
-}
-
-@test "the scheduler is asked again only after a change, or a minute" {
-	answers=/run/relevo/forecast.json
-	rm -f $answers
-	mkdir bin
-	printf '#!/bin/sh\necho asked >>%s/asked\nexec %s "$@"\n' "$PWD" "$(command -v crm_simulate)" >bin/crm_simulate
-	chmod 755 bin/crm_simulate
-	export PATH=$PWD/bin:$PATH
-	asked() { # TIMES, by one status
-		: >asked
-		relevo status --json >now || true
-		[ "$(wc -l <asked)" = "$1" ] || fail "asked $(cat asked), not $1 times"
-	}
-	asked 2
-	mv now first
-	asked 0
-	diff <(sed 's/"time":[0-9]*//' first) <(sed 's/"time":[0-9]*//' now)
-	sed -i 's/"at":[0-9]*/"at":-60/g' $answers
-	asked 2
-	crm_attribute --name maintenance-mode --update true
-	asked 2
-	for content in nonsense '{"version":2,"answers":{}}' '{"version":1,"answers":[7]}'; do
-		echo "$content" >$answers
-		asked 2
-		asked 0
-	done
 }
 
 @test "help, manual page and completion know every verb, and its options" {
@@ -391,7 +364,7 @@ monitor_is() { # CODE REASON [RESOURCE]
 	run -1 relevo status
 	grep -qE '^g1 +guest +a .* SPLIT BRAIN ' <<<"$output" || fail "$output"
 	[[ $output != *discard-my-data* ]] || fail "$output"
-	[ "$(grep -c '^(g1 has a split brain.*relevo recover g1)$' <<<"$output")" = 1 ] || fail "$output"
+	[ "$(grep -c '^    relevo recover r1$' <<<"$output")" = 1 ] || fail "$output"
 }
 
 @test "status: what was degraded and is well again is no problem; what still is, is one" {
@@ -452,7 +425,7 @@ monitor_is() { # CODE REASON [RESOURCE]
 		tree.write("cib.xml")
 	END
 	run -1 relevo status
-	[[ $output == *"! a: is lost, and not fenced yet"*"is off, run: stonith_admin --confirm a)"* ]] || fail "$output"
+	[[ $output == *"! a: is lost, and not fenced yet"*"is off, run stonith_admin --confirm a."* ]] || fail "$output"
 	grep -qE '^g1 +guest +a \(lost\) ' <<<"$output" || fail "$output"
 	grep -qE '^g3 +guest +b  ' <<<"$output" || fail "$output"
 	grep -qE '^balancers +balancer +a, b \(a is lost\) ' <<<"$output" || fail "$output"
@@ -542,7 +515,7 @@ watched() { # TIMES
 	[[ $output == *" starting "*"may be waiting for its turn"* ]] || fail "$output"
 	CIB_file=$BATS_FILE_TMPDIR/cib.xml run -1 relevo status # where nothing has been started yet
 	[[ $output == *$'\n'"! g1: does not run: its DRBD resource 'm1' is not up"$'\n'* ]] || fail "$output"
-	[[ $output == *$'\n'"! m1: does not run"$'\n'* ]] || fail "$output"
+	[[ $output == *$'\n'"! m1: does not run: it waits until a is fenced"$'\n'* ]] || fail "$output"
 }
 
 # bats test_tags=night
@@ -759,7 +732,7 @@ complaints() { # FILE
 	run -1 relevo status --html
 	[[ $output == *"<b>b</b> online, drained"* ]] || fail "$output"
 	[[ $output == *"<h1><span>✖</span> a is lost: 3 of 7 services wait until it is fenced</h1>"* ]] || fail "$output"
-	[[ $output == *'<pre class="run">stonith_admin --reboot a</pre>'* ]] || fail "$output"
+	[[ $output == *'<pre class="run">stonith_admin --history a</pre>'* ]] || fail "$output"
 	sed -i 's/have-quorum="1"//; s/<cib /&have-quorum="0" /' cib.xml
 	run -1 relevo status --html
 	[[ $output == *"No quorum in this partition"*"<b>a</b> unreachable from here, may still run"* ]] || fail "$output"

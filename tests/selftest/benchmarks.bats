@@ -47,6 +47,10 @@ reports() { # BENCHMARK KEY...
 	reports scale
 }
 
+@test "status" {
+	reports status status_cpu_ratio status_growth status_peak_mib
+}
+
 @test "failover" {
 	reports failover default_vip_s default_vm_s default_qnetd_vip_s default_slow_runs ipaddr2_failover_token1000_s
 }

@@ -213,10 +213,10 @@ static bool try_failures(const struct cluster_state *cluster, const char *hosts,
 			.site = node->site, .host = node->name, .quorate = true
 		};
 	}
-	scheduler_simulate_uncached(simulations, count, cluster->cib, deadline);
+	scheduler_simulate_draft(simulations, count, cluster->cib, deadline);
 	for (int i = 0; i < count; i++) {
 		is_answered = read_failure(cluster, &simulations[i], result) && is_answered;
-		simulation_free(&simulations[i]);
+		free(simulations[i].graph);
 	}
 	return is_answered;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* cluster_query: reads the CIB, and then runs the scheduler on that CIB once for each site. */
+/* cluster_query: reads the CIB, then its present state, and only then the forecasts. */
 #include "cluster/cluster_query.h"
 
 #include <pthread.h>
@@ -13,6 +13,7 @@
 #include "cluster/fencing/pill_time.h"
 #include "cluster/fencing/watchdog_state.h"
 #include "cluster/forecast.h"
+#include "cluster/forecast_jobs.h"
 #include "cluster/history.h"
 #include "cluster/local_firmware.h"
 #include "cluster/node_status.h"
@@ -144,61 +145,93 @@ static int choose_simulations(
 	return count + hosts;
 }
 
-/* Stores the scheduler's result for a site, if there is one. */
-static void store_simulation(
-	struct cluster_query *query, const struct simulation *simulation, struct cluster_call *call)
+static void store_simulation(struct cluster_query *query, const struct simulation *simulation)
 {
-	struct forecast_site *site;
-	xmlDoc *said = NULL, *graph;
-	bool answered = cluster_parse(call, &said) == 0;
+	const char *text = simulation->graph;
+	xmlDoc *graph = keep_document(query, text ? xml_read_bare(text, strlen(text)) : NULL);
+	struct forecast_site *site =
+		simulation->host ? &query->host[query->hosts++] : &query->site[query->sites++];
 
-	keep_document(query, said);
-	if (!simulation->site)
-		return;
-	graph = answered && simulation->graph
-			? xml_read_bare(simulation->graph, strlen(simulation->graph))
-			: NULL;
-	keep_document(query, graph);
-	site = simulation->host ? &query->host[query->hosts++] : &query->site[query->sites++];
 	*site = (struct forecast_site){
 		.site = simulation->site,
 		.host = simulation->host,
 		.quorate = simulation->quorate,
 		.graph = graph ? xmlDocGetRootElement(graph) : NULL,
-		.unanswered = !answered,
+		.unanswered = !graph && !simulation->is_pending,
+		.is_pending = simulation->is_pending,
 	};
+	query->pending_forecasts += simulation->is_pending;
 }
 
-/* Simulates all failures. Returns 0 if the scheduler reported the current state, or -errno. */
-static int run_simulations(struct cluster_query *query, const char *text, bool forecasts,
+static void simulate_failures(
+	struct cluster_query *query, const char *text, struct forecast_cache *cache)
+{
+	const xmlNode *cib = query->cluster.cib;
+	size_t most = 2 * (size_t)cib_count_nodes(cib) + 1; /* each host, and its site */
+	auto_free struct simulation *simulations = calloc(most, sizeof(*simulations));
+	int count;
+
+	query->site = calloc(most, sizeof(*query->site));
+	query->host = calloc(most, sizeof(*query->host));
+	if (!simulations || !query->site || !query->host)
+		abort();
+	count = choose_simulations(query, cib, simulations);
+	forecast_jobs_run(simulations, count, cib, text, cache);
+	for (int i = 0; i < count; i++) {
+		store_simulation(query, &simulations[i]);
+		free(simulations[i].graph);
+	}
+}
+
+/* Has the scheduler report the present state, unless the cache (or NULL) has that answer. */
+static int ask_for_state(struct cluster_query *query, const char *text,
+	struct forecast_cache *cache, const char *question, const struct deadline *deadline,
+	char why[REASON_MAX])
+{
+	const char *known = cache ? forecast_cache_find(cache, question) : NULL;
+	xmlDoc *reply = known ? xml_read_bare(known, strlen(known)) : NULL;
+	int r = 0;
+
+	if (!reply) {
+		struct cluster_call call = scheduler_read_state(text, deadline);
+
+		r = cluster_parse(&call, &reply);
+		if (r < 0)
+			snprintf(why, REASON_MAX, "%s", call.why);
+		else if (cache)
+			forecast_cache_add(cache, question, call.text);
+		free(call.text);
+	}
+	keep_document(query, reply);
+	return r;
+}
+
+/* Reads the present state, and with `forecasts` simulates the failures. */
+static int run_scheduler(struct cluster_query *query, const char *text, bool forecasts,
 	const struct deadline *deadline, char why[REASON_MAX])
 {
 	const xmlNode *cib = xmlDocGetRootElement(query->documents[0]);
-	size_t most = 2 * (size_t)cib_count_nodes(cib) + 1; /* each host, and its site */
-	auto_free struct simulation *simulations = calloc(most, sizeof(*simulations));
-	auto_free struct cluster_call *calls = calloc(most, sizeof(*calls));
-	int count;
+	auto_free char *quick = scheduler_skip_validation(text, cib);
+	struct forecast_cache opened = { 0 }, *cache = forecasts ? &opened : NULL;
+	int r = -EIO;
 
-	free(query->site);
-	free(query->host);
-	query->site = calloc(most, sizeof(*query->site));
-	query->host = calloc(most, sizeof(*query->host));
-	if (!simulations || !calls || !query->site || !query->host)
-		abort();
-	count = forecasts ? choose_simulations(query, cib, simulations) : 0;
-	query->sites = query->hosts = 0;
-	if (count == 0)
-		count = 1; /* only the current state */
-	scheduler_simulate_all(simulations, calls, count, cib, text, deadline);
-	for (int i = 0; i < count; i++) {
-		store_simulation(query, &simulations[i], &calls[i]);
-		free(calls[i].text);
-		simulation_free(&simulations[i]);
-	}
-	if (query->document_count > 1)
-		return 0;
-	snprintf(why, REASON_MAX, "%s", calls[0].why);
-	return calls[0].error ? calls[0].error : -EIO;
+	if (cache)
+		forecast_cache_open(cache, cib, scheduler_estimate(text, cib_count_nodes(cib)));
+	if (quick)
+		r = ask_for_state(query, quick, cache, "state", deadline, why);
+	if (r == -EIO)
+		r = ask_for_state(query, text, cache, "validated state", deadline, why);
+	else
+		text = quick;
+	if (r == 0)
+		r = status_check_size(scheduler_status(query->documents[1]), why);
+	if (r == 0)
+		r = cluster_state_read(&query->cluster, cib, scheduler_status(query->documents[1]),
+			query->fencings ? query->fencings : "");
+	if (r == 0 && cache)
+		simulate_failures(query, text, cache);
+	forecast_cache_close(&opened);
+	return r;
 }
 
 static int make_forecast(struct cluster_query *query, struct forecast_site *site,
@@ -322,53 +355,52 @@ static void read_process_groups(struct cluster_query *query)
 			query->local_id = query->cluster.node[i].id;
 }
 
-static int run_query(struct cluster_query *ret, bool forecasts, const struct deadline *deadline,
-	char why[REASON_MAX])
+enum query_depth { QUERY_STATE, QUERY_PROBLEMS, QUERY_FORECASTS };
+
+static int run_query(struct cluster_query *ret, enum query_depth depth, char why[REASON_MAX])
 {
-	auto_free char *text = NULL, *quick = NULL;
+	const struct deadline *deadline = session_deadline();
+	bool is_complete = depth != QUERY_STATE;
+	auto_free char *text = NULL;
 	int r;
 
 	*ret = (struct cluster_query){ 0 };
 	r = read_sources(ret, deadline, &text, why);
 	if (r == 0)
-		quick = scheduler_skip_validation(text, xmlDocGetRootElement(ret->documents[0]));
-	if (r == 0)
-		r = run_simulations(ret, quick ? quick : text, forecasts, deadline, why);
-	if (r == -EIO && quick)
-		r = run_simulations(ret, text, forecasts, deadline, why);
-	if (r == 0)
-		r = status_check_size(scheduler_status(ret->documents[1]), why);
-	if (r == 0)
-		r = cluster_state_read(&ret->cluster, xmlDocGetRootElement(ret->documents[0]),
-			scheduler_status(ret->documents[1]), ret->fencings ? ret->fencings : "");
+		r = run_scheduler(ret, text, depth == QUERY_FORECASTS, deadline, why);
 	if (r == 0 && !cluster_from_file())
 		r = find_local_firmware(&ret->cluster);
 	if (r < 0)
 		return r;
-	if (forecasts) {
+	if (is_complete) {
 		operations_read(&ret->operations, ret->cluster.cib);
 		ret->backend_reports = private_attributes_query(
 			ret->cluster.cib, BACKEND_REPORT_ATTRIBUTE, is_balancer);
 		ret->cluster.old_connections = old_connections_query(ret->cluster.cib);
 	}
-	if (forecasts && !cluster_from_file() &&
+	if (is_complete && !cluster_from_file() &&
 		cib_is_true(cib_property(ret->cluster.cib, HOST_HEALTH_PROPERTY)))
 		ret->health_rounds = peers_query(HEALTH_HEARTBEAT_ATTRIBUTE);
 	mark_starting_nodes(ret);
-	r = make_forecasts(ret, forecasts);
-	if (forecasts)
+	r = make_forecasts(ret, is_complete);
+	if (is_complete)
 		read_process_groups(ret);
 	return r;
 }
 
 int cluster_query_run(struct cluster_query *ret, char why[REASON_MAX])
 {
-	return run_query(ret, true, session_deadline(), why);
+	return run_query(ret, QUERY_PROBLEMS, why);
+}
+
+int cluster_query_with_forecasts(struct cluster_query *ret, char why[REASON_MAX])
+{
+	return run_query(ret, QUERY_FORECASTS, why);
 }
 
 int cluster_query_state(struct cluster_query *ret, char why[REASON_MAX])
 {
-	return run_query(ret, false, session_deadline(), why);
+	return run_query(ret, QUERY_STATE, why);
 }
 
 int cluster_query_with_status(

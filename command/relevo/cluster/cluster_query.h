@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/*
- * Queries the cluster's state, and a forecast for each site that runs something. The tools run in
- * parallel, so a query takes as long as the slowest tool.
- */
+/* Queries the cluster's state, and on request a forecast for each site that runs something. */
 #ifndef RELEVO_CLUSTER_QUERY_H
 #define RELEVO_CLUSTER_QUERY_H
 
@@ -18,6 +15,7 @@ struct cluster_query {
 	struct votes votes;                /* total is 0 if Corosync did not answer */
 	struct forecast_site *site, *host; /* `host`: the hosts of sites that have several */
 	int sites, hosts;
+	int pending_forecasts; /* how many of them are not ready yet */
 	struct fencing_context fencing;
 	char *corosync_conf; /* NULL: it cannot be read, or the CIB is from a file */
 	char *ring;          /* ringd's status in JSON; NULL: it does not run here */
@@ -42,7 +40,10 @@ struct cluster_query {
  */
 int cluster_query_run(struct cluster_query *ret, char why[REASON_MAX]);
 
-/* The same without forecasts and operations, which saves several runs of Pacemaker's tools. */
+/* The same with the forecasts that are ready, or can be made quickly. */
+int cluster_query_with_forecasts(struct cluster_query *ret, char why[REASON_MAX]);
+
+/* Without forecasts and operations, which saves several runs of Pacemaker's tools. */
 int cluster_query_state(struct cluster_query *ret, char why[REASON_MAX]);
 
 /*

@@ -120,6 +120,41 @@ static struct graph *graph_read(const xmlNode *graph, const xmlNode *cib)
 	return ret;
 }
 
+static void reduce_element(xmlNode *element)
+{
+	for (xmlAttr *attribute = element->properties, *next; attribute; attribute = next) {
+		const char *name = (const char *)attribute->name;
+		bool is_action = xml_named(element->parent, "action_set");
+
+		next = attribute->next;
+		if (strcmp(name, "id") != 0 &&
+			!(is_action && (!strcmp(name, "operation") || !strcmp(name, "on_node"))))
+			xmlRemoveProp(attribute);
+	}
+	for (xmlNode *child = xml_child(element, NULL), *next; child; child = next) {
+		next = xml_next(child, NULL);
+		if (xml_named(child, "attributes")) {
+			xmlUnlinkNode(child);
+			xmlFreeNode(child);
+		} else {
+			reduce_element(child);
+		}
+	}
+}
+
+char *forecast_reduce_graph(const char *text, size_t size)
+{
+	xmlDoc *graph = xml_read_bare(text, size);
+	char *reduced;
+
+	if (!graph)
+		return NULL;
+	reduce_element(xmlDocGetRootElement(graph));
+	reduced = xml_write(graph);
+	xmlFreeDoc(graph);
+	return reduced;
+}
+
 static void graph_free(struct graph *graph)
 {
 	if (!graph)

@@ -56,7 +56,8 @@ struct forecast_site {
 	const char *host;         /* the only node that fails; NULL: all of the site */
 	bool quorate;             /* the others keep quorum */
 	const xmlNode *graph;     /* the <transition_graph>; NULL: not known */
-	bool unanswered;          /* the scheduler failed or timed out */
+	bool unanswered;          /* the scheduler has failed */
+	bool is_pending;          /* its simulation is not ready yet */
 	struct forecast *result;  /* one for each service */
 	long fenced_ms[FAILURES]; /* from the failure until all are fenced */
 };
@@ -79,6 +80,10 @@ bool forecast_waits_for_person(const struct forecast_site *site, int service, en
  * duration is not known counts as none. -1: the service does not move, or not without a person.
  */
 long forecast_downtime(const struct forecast_site *site, int service, enum failure failure);
+
+/* Only the parts of a <transition_graph> that a forecast reads, for free(); NULL if it is no XML.
+ */
+char *forecast_reduce_graph(const char *text, size_t size);
 
 /* Where each service runs after a <transition_graph>, for free(); NULL: no memory. */
 node_set *forecast_places(const struct cluster_state *cluster, const xmlNode *graph, node_set lost);

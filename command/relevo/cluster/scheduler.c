@@ -1,20 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/*
- * scheduler: runs crm_simulate, several in parallel. Results are cached for a minute in
- * STATE_DIR/forecast.json, which only root can read: {"version": 1, "answers": {KEY: {"at": S,
- * "said": XML, "graph": XML}}}, with S in seconds since boot.
- */
+/* scheduler: runs crm_simulate, as many at once as a fixed amount of memory allows. */
 #include "cluster/scheduler.h"
 
 #include <dirent.h>
-#include <jansson.h>
 #include <signal.h>
-#include <stdint.h>
 #include <sys/mman.h>
-#include <sys/stat.h>
 
-#include "base/child.h"
-#include "base/digest.h"
 #include "base/file.h"
 #include "base/state.h"
 #include "cli/common.h"
@@ -23,122 +14,28 @@
 #include "cluster/resource_status.h"
 #include "cluster/session.h"
 
-#define CACHE_FILE     STATE_DIR "/forecast.json"
-#define CACHE_MAX      (16 << 20)
-#define VERSION        1
-#define CACHE_LIFETIME 60 /* seconds */
-#define OUTPUT_MAX     (64 << 20)
-#define SAVE           "--save-"
+#define OUTPUT_MAX (64 << 20)
+#define SAVE       "--save-"
 
-static long long now(void)
-{
-	struct timespec time = { 0 };
+/* What one simulation costs with Pacemaker 2.1.5, by the size of its CIB. */
+#define START_MS        40
+#define BYTES_PER_MS    2500
+#define MEMORY_PER_BYTE 50
 
-	clock_gettime(CLOCK_BOOTTIME, &time);
-	return time.tv_sec;
-}
+#define AT_ONCE_MAX 4
+#define MEMORY_MAX  (256 << 20) /* for simulations that run at once, unless one alone needs more */
 
-/* Includes the terminator, so that adjacent strings cannot be confused. */
-static void hash_text(struct sha256_ctx *hash, const char *text)
-{
-	digest_update(hash, text, strlen(text) + 1);
-}
+/* One run of crm_simulate. */
+struct run {
+	char **argv;
+	int argc;
+	struct run_file {
+		char option[64]; /* that names it to crm_simulate */
+		int fd;          /* -1: none */
+	} cib, saved;            /* in memory: the scheduler's copy of the CIB, and the graph */
+};
 
-/* Another version of the program may give another result. */
-static void hash_program(struct sha256_ctx *hash, const char *name)
-{
-	char path[PATH_MAX] = "", version[64] = "";
-	struct stat status;
-
-	if (program_find(name, path) == 0 && stat(path, &status) == 0)
-		snprintf(version, sizeof(version), "%lld %lld.%ld", (long long)status.st_size,
-			(long long)status.st_mtim.tv_sec, status.st_mtim.tv_nsec);
-	hash_text(hash, path);
-	hash_text(hash, version);
-}
-
-/*
- * The cache key covers the program's file, its input, and its options except those that begin with
- * `without`.
- */
-static void compute_cache_key(
-	const struct cluster_call *call, const char *without, char ret_key[SIMULATION_KEY_MAX])
-{
-	uint8_t digest[SHA256_DIGEST_SIZE];
-	struct sha256_ctx hash;
-
-	sha256_init(&hash);
-	hash_program(&hash, call->argv[0]);
-	for (int i = 1; call->argv[i]; i++)
-		if (strncmp(call->argv[i], without, strlen(without)) != 0)
-			hash_text(&hash, call->argv[i]);
-	hash_text(&hash, call->input);
-	digest_finish(&hash, digest);
-	for (int i = 0; i < SHA256_DIGEST_SIZE; i++)
-		snprintf(ret_key + 2 * i, 3, "%02x", digest[i]);
-}
-
-/* The cached results that have not expired, as an object for json_decref(). */
-static json_t *load_cache(void)
-{
-	size_t size;
-	auto_free char *text = file_text(CACHE_FILE, CACHE_MAX, &size);
-	json_t *file = text ? json_loadb(text, size, 0, NULL) : NULL;
-	json_t *answers = json_object(), *answer;
-	const char *key;
-
-	if (json_integer_value(json_object_get(file, "version")) == VERSION)
-		json_object_foreach (json_object_get(file, "answers"), key, answer) {
-			long long age = now() - json_integer_value(json_object_get(answer, "at"));
-
-			if (age >= 0 && age < CACHE_LIFETIME)
-				json_object_set(answers, key, answer);
-		}
-	json_decref(file);
-	return answers;
-}
-
-static char *copy_text(const json_t *answer, const char *name)
-{
-	const char *text = json_string_value(json_object_get(answer, name));
-
-	return text ? strdup(text) : NULL;
-}
-
-/* Looks up a cached result. The caller frees both strings. False if there is none. */
-static bool find_cached(const json_t *answers, const char *key, char **ret_output, char **ret_graph)
-{
-	const json_t *answer = json_object_get(answers, key);
-
-	*ret_output = copy_text(answer, "said");
-	*ret_graph = copy_text(answer, "graph");
-	if (*ret_output && *ret_graph)
-		return true;
-	free(*ret_output);
-	free(*ret_graph);
-	*ret_output = *ret_graph = NULL;
-	return false;
-}
-
-/* Adds a result with the current time. */
-static void add_cached(json_t *answers, const char *key, const char *output, const char *graph)
-{
-	json_object_set_new(answers, key,
-		json_pack("{s:I, s:s, s:s}", "at", (json_int_t)now(), "said", output, "graph",
-			graph));
-}
-
-/* Writes the cache, if this user may and load_cache() would accept its size. */
-static void save_cache(const json_t *answers)
-{
-	json_t *file = json_pack("{s:i, s:O}", "version", VERSION, "answers", answers);
-	auto_free char *text = json_dumps(file, JSON_COMPACT);
-
-	if (text && strlen(text) <= CACHE_MAX && state_make_folder() == 0 &&
-		access(STATE_DIR, W_OK) == 0)
-		file_write(CACHE_FILE, text, strlen(text), 0600);
-	json_decref(file);
-}
+static const char *const program[] = { "crm_simulate", NULL };
 
 enum simulation_depth {
 	SIMULATE_STATUS,  /* the present state */
@@ -146,37 +43,37 @@ enum simulation_depth {
 	SIMULATE_OUTCOME, /* and the state after them, which takes as long again */
 };
 
-/* Appends a copy of the argument. This moves simulation->argv. */
-static void add_argument(struct simulation *simulation, const char *argument)
+/* Appends a copy of the argument. This moves run->argv. */
+static void add_argument(struct run *run, const char *argument)
 {
-	char **argv = reallocarray(simulation->argv, (size_t)simulation->argc + 2, sizeof(*argv));
+	char **argv = reallocarray(run->argv, (size_t)run->argc + 2, sizeof(*argv));
 	char *copy = strdup(argument);
 
 	if (!argv || !copy)
 		abort();
-	argv[simulation->argc++] = copy;
-	argv[simulation->argc] = NULL;
-	simulation->argv = argv;
+	argv[run->argc++] = copy;
+	argv[run->argc] = NULL;
+	run->argv = argv;
 }
 
-static struct cluster_call finish_call(const struct simulation *simulation, const char *cib)
+static struct cluster_call finish_call(const struct run *run, const char *cib)
 {
-	return (struct cluster_call){ .argv = (const char *const *)simulation->argv, .input = cib };
+	return (struct cluster_call){ .argv = (const char *const *)run->argv, .input = cib };
 }
 
 /* Has crm_simulate write to a file in memory, which disappears with both processes. */
-static void add_file(struct simulation *simulation, const char *option, struct simulation_file *ret)
+static void add_file(struct run *run, const char *option, struct run_file *ret)
 {
 	ret->fd = memfd_create("relevo", MFD_CLOEXEC);
 	if (ret->fd < 0)
 		return;
 	snprintf(ret->option, sizeof(ret->option), "%s/proc/%d/fd/%d", option, (int)getpid(),
 		ret->fd);
-	add_argument(simulation, ret->option);
+	add_argument(run, ret->option);
 }
 
 /* NULL if crm_simulate has written nothing. */
-static char *read_file(const struct simulation_file *file, size_t *ret_size)
+static char *read_file(const struct run_file *file, size_t *ret_size)
 {
 	char *text =
 		file->fd < 0 ? NULL : file_text(strchr(file->option, '/'), OUTPUT_MAX, ret_size);
@@ -189,26 +86,26 @@ static char *read_file(const struct simulation_file *file, size_t *ret_size)
 }
 
 /* Begins the command line. Without `cib`, crm_simulate reads the live cluster. */
-static void begin_call(struct simulation *simulation, const char *cib, enum simulation_depth depth)
+static void begin_call(struct run *run, const char *cib, enum simulation_depth depth)
 {
-	simulation->saved.fd = -1;
-	add_argument(simulation, "crm_simulate");
-	add_argument(simulation, cib ? "--xml-pipe" : "--live-check");
-	add_argument(simulation, "--output-as=xml");
+	run->saved.fd = -1;
+	add_argument(run, program[0]);
+	add_argument(run, cib ? "--xml-pipe" : "--live-check");
+	add_argument(run, "--output-as=xml");
 	/* Otherwise it creates a file in Pacemaker's directory, and leaves it there if it is
 	 * killed. */
-	add_file(simulation, SAVE "output=", &simulation->cib);
+	add_file(run, SAVE "output=", &run->cib);
 	if (depth != SIMULATE_STATUS)
-		add_argument(simulation, depth == SIMULATE_ACTIONS ? "--run" : "--simulate");
+		add_argument(run, depth == SIMULATE_ACTIONS ? "--run" : "--simulate");
 }
 
-static void add_failure(struct simulation *simulation, const char *node)
+static void add_failure(struct run *run, const char *node)
 {
 	auto_free char *option = NULL;
 
 	if (asprintf(&option, "--node-fail=%s", node) < 0)
 		abort();
-	add_argument(simulation, option);
+	add_argument(run, option);
 }
 
 /*
@@ -231,49 +128,93 @@ static void remove_old_copies(void)
 		closedir(folder);
 }
 
-static struct cluster_call prepare_forecast(
-	struct simulation *simulation, const xmlNode *cib, const char *text)
+static void run_free(struct run *run)
 {
-	begin_call(simulation, text, simulation->site ? SIMULATE_ACTIONS : SIMULATE_STATUS);
-	if (!simulation->site)
-		return finish_call(simulation, text);
-	if (!simulation->quorate)
-		add_argument(simulation, "--quorum=0");
-	add_file(simulation, SAVE "graph=", &simulation->saved);
-	cib_each_node (node, cib)
-		if (forecast_fails(node, simulation->site, simulation->host))
-			add_failure(simulation, xml_get(node, "uname"));
-	return finish_call(simulation, text);
+	for (int i = 0; i < run->argc; i++)
+		free(run->argv[i]);
+	free(run->argv);
+	if (run->cib.fd >= 0)
+		close(run->cib.fd);
+	if (run->saved.fd >= 0)
+		close(run->saved.fd);
 }
 
-void scheduler_simulate_all(struct simulation simulations[], struct cluster_call calls[], int count,
-	const xmlNode *cib, const char *text, const struct deadline *deadline)
+struct cluster_call scheduler_read_state(const char *text, const struct deadline *deadline)
 {
-	json_t *answers = load_cache();
-	bool has_new_results = false;
+	struct run run = { 0 };
+	struct cluster_call call;
 
 	remove_old_copies();
-	for (int i = 0; i < count; i++) {
-		calls[i] = prepare_forecast(&simulations[i], cib, text);
-		compute_cache_key(&calls[i], SAVE, simulations[i].key);
-		find_cached(answers, simulations[i].key, &calls[i].text, &simulations[i].graph);
-		calls[i].size = calls[i].text ? strlen(calls[i].text) : 0;
-	}
-	cluster_call_all(calls, count, deadline);
-	for (int i = 0; i < count; i++) {
-		struct simulation *simulation = &simulations[i];
+	begin_call(&run, text, SIMULATE_STATUS);
+	call = finish_call(&run, text);
+	cluster_call_all(&call, 1, deadline);
+	run_free(&run);
+	call.argv = program;
+	return call;
+}
 
-		if (simulation->graph || calls[i].error || calls[i].status)
-			continue;
-		simulation->graph = read_file(&simulation->saved, &(size_t){ 0 });
-		if (!simulation->graph)
-			continue;
-		add_cached(answers, simulation->key, calls[i].text, simulation->graph);
-		has_new_results = true;
+static struct cluster_call prepare_forecast(
+	struct run *run, const struct simulation *failure, const xmlNode *cib, const char *text)
+{
+	begin_call(run, text, SIMULATE_ACTIONS);
+	if (!failure->quorate)
+		add_argument(run, "--quorum=0");
+	add_file(run, SAVE "graph=", &run->saved);
+	cib_each_node (node, cib)
+		if (forecast_fails(node, failure->site, failure->host))
+			add_failure(run, xml_get(node, "uname"));
+	return finish_call(run, text);
+}
+
+static int count_at_once(const char *text)
+{
+	size_t count = MEMORY_MAX / MEMORY_PER_BYTE / (strlen(text) + 1);
+
+	return count < 1 ? 1 : count > AT_ONCE_MAX ? AT_ONCE_MAX : (int)count;
+}
+
+long scheduler_estimate(const char *text, int count)
+{
+	int at_once = count_at_once(text);
+
+	return (START_MS + (long)strlen(text) / BYTES_PER_MS) * ((count + at_once - 1) / at_once);
+}
+
+static void take_graph(
+	struct simulation *failure, const struct run *run, const struct cluster_call *call)
+{
+	size_t size;
+	auto_free char *graph = call->error || call->status ? NULL : read_file(&run->saved, &size);
+
+	failure->graph = graph ? forecast_reduce_graph(graph, size) : NULL;
+	failure->is_pending = call->error == -ETIMEDOUT;
+}
+
+void scheduler_simulate(struct simulation simulations[], int count, const xmlNode *cib,
+	const char *text, const struct deadline *deadline)
+{
+	int at_once = count_at_once(text);
+
+	for (int next = 0; next < count && deadline_left(deadline);) {
+		struct simulation *failures[AT_ONCE_MAX];
+		struct cluster_call calls[AT_ONCE_MAX];
+		struct run runs[AT_ONCE_MAX] = { 0 };
+		int some = 0;
+
+		for (; next < count && some < at_once; next++) {
+			if (!simulations[next].is_pending)
+				continue;
+			failures[some] = &simulations[next];
+			calls[some] = prepare_forecast(&runs[some], failures[some], cib, text);
+			some++;
+		}
+		cluster_call_all(calls, some, deadline);
+		for (int i = 0; i < some; i++) {
+			take_graph(failures[i], &runs[i], &calls[i]);
+			free(calls[i].text);
+			run_free(&runs[i]);
+		}
 	}
-	if (has_new_results)
-		save_cache(answers);
-	json_decref(answers);
 }
 
 /* A CIB as input for the scheduler, for free(). */
@@ -290,65 +231,45 @@ static char *write_input(xmlDoc *cib)
 	return quick;
 }
 
-void scheduler_simulate_uncached(struct simulation simulations[], int count, const xmlNode *cib,
+void scheduler_simulate_draft(struct simulation simulations[], int count, const xmlNode *cib,
 	const struct deadline *deadline)
 {
-	auto_free char *text = count ? write_input(cib->doc) : NULL;
-	auto_free struct cluster_call *calls = calloc((size_t)count + 1, sizeof(*calls));
+	auto_free char *text = write_input(cib->doc);
 
-	if (!calls)
-		abort();
 	for (int i = 0; i < count; i++)
-		calls[i] = prepare_forecast(&simulations[i], cib, text);
-	cluster_call_all(calls, count, deadline);
-	for (int i = 0; i < count; i++) {
-		if (!calls[i].error && !calls[i].status)
-			simulations[i].graph = read_file(&simulations[i].saved, &(size_t){ 0 });
-		free(calls[i].text);
-	}
-}
-
-void simulation_free(struct simulation *simulation)
-{
-	for (int i = 0; i < simulation->argc; i++)
-		free(simulation->argv[i]);
-	free(simulation->argv);
-	free(simulation->graph);
-	if (simulation->cib.fd >= 0)
-		close(simulation->cib.fd);
-	if (simulation->saved.fd >= 0)
-		close(simulation->saved.fd);
+		simulations[i].is_pending = true;
+	scheduler_simulate(simulations, count, cib, text, deadline);
 }
 
 /*
- * One uncached run. `ret` is the CIB that crm_simulate saves, or with SIMULATE_ACTIONS what it
+ * One run. `ret` is the CIB that crm_simulate saves, or with SIMULATE_ACTIONS what it
  * prints.
  */
 static int simulate_once(xmlDoc *cib, const char *failing, enum simulation_depth depth,
 	const struct deadline *deadline, xmlDoc **ret, char why[REASON_MAX])
 {
-	struct simulation simulation = { 0 };
+	struct run run = { 0 };
 	struct cluster_call call;
 	xmlChar *input = NULL;
 	int r;
 
 	if (cib)
 		xmlDocDumpMemory(cib, &input, &(int){ 0 });
-	begin_call(&simulation, (const char *)input, depth);
+	begin_call(&run, (const char *)input, depth);
 	if (failing)
-		add_failure(&simulation, failing);
-	call = finish_call(&simulation, (const char *)input);
+		add_failure(&run, failing);
+	call = finish_call(&run, (const char *)input);
 	cluster_call_all(&call, 1, deadline);
 	xmlFree(input);
 	if (depth != SIMULATE_ACTIONS) {
 		free(call.text);
-		call.text = read_file(&simulation.cib, &call.size);
+		call.text = read_file(&run.cib, &call.size);
 	}
 	r = cluster_parse(&call, ret);
 	if (r < 0)
 		snprintf(why, REASON_MAX, "%s", call.why);
 	free(call.text);
-	simulation_free(&simulation);
+	run_free(&run);
 	return r;
 }
 
@@ -388,19 +309,19 @@ int scheduler_final_cib(xmlDoc *cib, xmlDoc **ret, char why[REASON_MAX])
 bool scheduler_settle(xmlDoc *cib, xmlDoc **ret_reply, xmlDoc **ret_cib)
 {
 	auto_free char *input = write_input(cib), *saved = NULL;
-	struct simulation simulation = { 0 };
+	struct run run = { 0 };
 	struct cluster_call call;
 	size_t size;
 
 	*ret_reply = *ret_cib = NULL;
-	begin_call(&simulation, input, SIMULATE_OUTCOME);
-	call = finish_call(&simulation, input);
+	begin_call(&run, input, SIMULATE_OUTCOME);
+	call = finish_call(&run, input);
 	cluster_call_all(&call, 1, session_deadline());
-	saved = read_file(&simulation.cib, &size);
+	saved = read_file(&run.cib, &size);
 	if (cluster_parse(&call, ret_reply) == 0 && saved)
 		*ret_cib = xml_read_bare(saved, size);
 	free(call.text);
-	simulation_free(&simulation);
+	run_free(&run);
 	return *ret_cib && scheduler_final_status(*ret_reply);
 }
 

@@ -7,36 +7,28 @@
 #include "cluster/cluster_tools.h"
 #include "cluster/resource_status.h"
 
-#define SIMULATION_KEY_MAX 65 /* bytes of a cache key, with its terminator */
-
-/* One run of crm_simulate. The caller sets the first three fields. */
+/* The simulation of one failure. */
 struct simulation {
-	const char *site; /* that fails; NULL: none */
+	const char *site; /* that fails */
 	const char *host; /* the only node of the site that fails; NULL: all */
 	bool quorate;     /* the other nodes keep quorum */
-
-	char *graph; /* the <transition_graph> after the failure, as text; NULL: not known */
-	char key[SIMULATION_KEY_MAX];
-	char **argv;
-	int argc;
-	struct simulation_file {
-		char option[64]; /* that names it to crm_simulate */
-		int fd;          /* -1: none */
-	} cib, saved;            /* in memory: the scheduler's copy of the CIB, and the graph */
+	bool is_pending;  /* it has not run to its end yet */
+	char *graph;      /* from forecast_reduce_graph(), for free(); NULL: not known */
 };
 
-/*
- * Runs the simulations in parallel on a CIB, which `text` holds too. Replies of the last minute are
- * reused. Each call receives the present state for cluster_parse(); the caller frees its text, and
- * calls simulation_free().
- */
-void scheduler_simulate_all(struct simulation simulations[], struct cluster_call calls[], int count,
-	const xmlNode *cib, const char *text, const struct deadline *deadline);
+/* The present state for the text of a CIB, for cluster_parse(). The caller frees its text. */
+struct cluster_call scheduler_read_state(const char *text, const struct deadline *deadline);
 
-/* The same for a CIB that only exists in a plan. It yields only the graphs. */
-void scheduler_simulate_uncached(struct simulation simulations[], int count, const xmlNode *cib,
+/* Runs the pending simulations on a CIB, which `text` holds too, until the deadline. */
+void scheduler_simulate(struct simulation simulations[], int count, const xmlNode *cib,
+	const char *text, const struct deadline *deadline);
+
+/* Runs all simulations on a CIB that only exists in a plan. */
+void scheduler_simulate_draft(struct simulation simulations[], int count, const xmlNode *cib,
 	const struct deadline *deadline);
-void simulation_free(struct simulation *simulation);
+
+/* Roughly how many milliseconds so many simulations take for the text of a CIB. */
+long scheduler_estimate(const char *text, int count);
 
 /*
  * The state and the next actions for a CIB, or for the live cluster (NULL). `failing` is a node

@@ -4,6 +4,7 @@
 
 #include "cib/fence_devices.h"
 #include "cli/common.h"
+#include "cli/quote.h"
 #include "cluster/cluster_state.h"
 #include "cluster/fencing/watchdog_state.h"
 #include "cluster/node_status.h"
@@ -68,8 +69,10 @@ static void advise_lost(struct finder *finder, const char *node)
 			"stonith_admin", "--history", node, NULL);
 	else if (cluster->quorate)
 		set_advice(finder,
-			"The node's services start elsewhere once it is fenced. This retries the fencing. If the whole site has no power, no fence device can answer: verify that the node is off, and only then run stonith_admin --confirm with its name.",
-			"stonith_admin", "--reboot", node, NULL);
+			arena_printf(
+				"Wait: the node's services start elsewhere once it is fenced. If the fencing has failed, stonith_admin --reboot %s retries it. Without power, no fence device can answer: only if you have seen that the node is off, run stonith_admin --confirm %s. This shows whether the fencing has failed.",
+				shell_word(node), shell_word(node)),
+			"stonith_admin", "--history", node, NULL);
 	else
 		set_advice(finder,
 			"The node may be healthy, with only its link down: do not fence it from here. This shows the links.",
@@ -108,7 +111,7 @@ void find_node_problems(struct finder *finder, int number)
 			"is lost, and not fenced yet");
 	} else if (node->state == NODE_OFF && !is_switched_off(cluster, node)) {
 		set_advice(finder,
-			"Check that the node has power and boots. If it is up, this makes it rejoin the cluster.",
+			"Check that the node has power and boots. If it is lost permanently, reinstall it, and run relevo join with its name. If it is up, this makes it rejoin the cluster.",
 			"ssh", node->name, "systemctl", "start", "pacemaker", NULL);
 		report_problem(finder, *node->container ? PROBLEM_GUEST_NODE_OFF : PROBLEM_NODE_OFF,
 			about_node(finder, node->name), "is not in the cluster");

@@ -147,8 +147,7 @@ static enum problem_code classify_failure(const xmlNode *record)
 	return is_probe && is_missing ? PROBLEM_NOT_INSTALLED : PROBLEM_ACTION_FAILED;
 }
 
-/* The exit reason, or the meaning of the exit code. */
-static const char *explain_failure(const xmlNode *record)
+const char *explain_failure(const xmlNode *record)
 {
 	if (*xml_get(record, "exit-reason"))
 		return xml_get(record, "exit-reason");

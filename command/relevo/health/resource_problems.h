@@ -15,4 +15,7 @@ void find_failed_actions(struct finder *finder);
 /* Sets the remedy for a problem that ends with the resync of a replica on the host. */
 void advise_resync(struct finder *finder, const char *host);
 
+/* The exit reason of a failed action, or the meaning of its exit code. */
+const char *explain_failure(const xmlNode *record);
+
 #endif

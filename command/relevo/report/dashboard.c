@@ -165,6 +165,10 @@ static const char *summarize_health(
 	if (problems)
 		return arena_printf("All services run, but %s",
 			problems == 1 ? "something needs attention" : "some things need attention");
+	if (!status_has_sites(cluster))
+		return status_site_loss_needs_person(query)
+			       ? "No problems, but a host without power would need a manual failover"
+			       : "No problems";
 	if (status_site_loss_needs_person(query))
 		return "No problems, but a lost site would need a manual failover";
 	if (status_has_site_bound_service(query))

@@ -297,8 +297,9 @@ static void print_drill(const struct cluster_state *cluster, FILE *to)
 	}
 	if (!text) {
 		html_printf(to,
-			"<p>No drill has run on this node. This tests the failover of a site, and then fails back:</p>\n"
+			"<p>No drill has run on this node. This tests the failover of a %s, and then fails back:</p>\n"
 			"<pre class=\"run\">relevo drill site %s</pre>\n",
+			status_has_sites(cluster) ? "site" : "host",
 			shell_word(cluster->sites ? cluster->site[0] : "NAME"));
 		return;
 	}

@@ -329,7 +329,8 @@ static void print_what_if(const struct cluster_query *query, int number, FILE *t
 	if (all.moves)
 		html_printf(to, "<p class=\"advice\">%s.</p>\n", status_seconds_note(query));
 	html_printf(to, "</details>\n");
-	if (all.moves && !are_lost(&query->cluster, cluster_site_nodes(&query->cluster, name)))
+	if (all.moves && status_has_sites(&query->cluster) &&
+		!are_lost(&query->cluster, cluster_site_nodes(&query->cluster, name)))
 		print_site_loss(query, site, &all, to);
 }
 
@@ -381,8 +382,8 @@ static void print_site(const struct cluster_query *query, int number, long long 
 	node_set nodes = cluster_site_nodes(cluster, site);
 	bool up = node_set_overlaps(nodes, cluster_members(cluster));
 
-	html_printf(to, "<section class=\"site%s\" id=\"site-%d\">\n<h3>Site %s</h3>\n",
-		up ? "" : " off", number, site);
+	html_printf(to, "<section class=\"site%s\" id=\"site-%d\">\n<h3>%s %s</h3>\n",
+		up ? "" : " off", number, status_has_sites(cluster) ? "Site" : "Host", site);
 	if (status_is_pool(cluster)) {
 		print_hosts(cluster, nodes, find_site_zone(cluster, site), now, to);
 	} else {
@@ -589,6 +590,8 @@ void dashboard_print_sites(const struct cluster_query *query, long long now, FIL
 	else
 		print_pair(query, now, to);
 	html_printf(to, "</div>\n");
+	if (!status_has_sites(&query->cluster) && status_site_loss_needs_person(query))
+		html_printf(to, "<p class=\"advice\">%s</p>\n", status_manual_failover_note(query));
 	print_balancers(query, to);
 	print_votes(query, now, to);
 }

@@ -23,6 +23,7 @@
 #include "health/resource_problems.h"
 #include "report/backup_problems.h"
 #include "report/cold_start.h"
+#include "report/down_reason.h"
 #include "report/notifier_state.h"
 #include "report/power_state.h"
 #include "report/status_activities.h"
@@ -124,20 +125,6 @@ static void find_in_ringd(struct finder *finder)
 	json_decref(ring);
 }
 
-/* A DRBD resource of the service that is up on no node, or NULL. */
-static const struct cluster_service *find_missing_mirror(
-	const struct cluster_state *cluster, const struct cluster_service *service)
-{
-	for (int i = 0; i < service->mirrors; i++) {
-		const struct cluster_service *mirror =
-			&cluster->service[cluster->mirror[service->mirror[i]].service];
-
-		if (mirror != service && !node_set_any(mirror->on) && !node_set_any(mirror->copies))
-			return mirror;
-	}
-	return NULL;
-}
-
 static void report_waiting(
 	struct finder *finder, const char *service, const struct replica_wait *wait)
 {
@@ -156,7 +143,7 @@ static void report_failed_starts(struct finder *finder, const char *service)
 {
 	set_advice(finder,
 		"The cluster tries again when the failures expire. If they were caused by the wait for a replica, this starts it now.",
-		"crm_resource", "--cleanup", "--resource", service, "--operation", "start", NULL);
+		"relevo", "start", service, NULL);
 	report_problem(finder, PROBLEM_NOT_RUNNING, about_resource(service),
 		"does not run: its start has failed, but its replicas are ready now");
 }
@@ -189,30 +176,13 @@ static void report_scattered_data(struct finder *finder, const char *service)
 
 static void report_not_running(struct finder *finder, const struct cluster_service *service)
 {
-	const struct cluster_service *mirror =
-		find_missing_mirror(&finder->query->cluster, service);
-	const char *words = "";
-
 	if (find_unplaced_service(finder, service))
 		return;
-	if (mirror)
-		words = arena_printf(": its DRBD resource '%.100s' is %s", mirror->name,
-			mirror->wanted ? "not up" : "stopped");
-	if (!finder->query->cluster.quorate)
-		set_advice(finder, "It may run on the unreachable nodes.", NULL);
-	else if (mirror && !mirror->wanted)
-		set_advice(finder,
-			"This starts the DRBD resource, and then the services that depend on it.",
-			"crm_resource", "--resource", mirror->name, "--meta", "--set-parameter",
-			"target-role", "--parameter-value", "Started", NULL);
-	else
-		set_advice(finder, "This shows why it cannot run.", "crm_resource", "--why",
-			"--resource", mirror ? mirror->name : service->name, NULL);
 	report_problem(finder, PROBLEM_NOT_RUNNING, about_resource(service->name), "%s%s",
-		!node_set_any(service->copies) ? "does not run"
-		: service->clone               ? "is promoted nowhere"
-					       : "runs only in part",
-		words);
+		!node_set_any(service->copies) ? "does not run: "
+		: service->clone               ? "is promoted nowhere: "
+					       : "runs only in part: ",
+		down_reason_find(finder, service));
 }
 
 static void find_in_services(struct finder *finder)
@@ -306,8 +276,8 @@ static void advise_outage(
 	else if (missing)
 		set_advice(finder, "This clears when the missing node is back.", NULL);
 	else
-		set_advice(finder, "This shows the constraints that decide where it may run.",
-			"crm_resource", "--constraints", "--resource", service->name, NULL);
+		set_advice(finder, "This shows the hosts on which it may run.", "relevo", "status",
+			service->name, NULL);
 }
 
 /* True if the service may run only at the site of a failing host. */
@@ -357,8 +327,31 @@ static void find_in_forecast(struct finder *finder, const struct forecast_site *
 	find_memory_shortfalls(finder, site);
 }
 
+static void find_pending_forecasts(struct finder *finder)
+{
+	const struct cluster_query *query = finder->query;
+	struct words names = { 0 };
+
+	for (int i = 0; i < query->sites + query->hosts; i++) {
+		const struct forecast_site *one =
+			i < query->sites ? &query->site[i] : &query->host[i - query->sites];
+
+		if (one->is_pending)
+			words_add_once(&names, arena_printf("%.100s", one->host ?: one->site));
+	}
+	if (!names.count)
+		return;
+	set_advice(finder,
+		"Pacemaker's scheduler needs more time. Look again later, or wait for it with this command.",
+		"relevo", "status", "--timeout=30min", NULL);
+	report_problem(finder, PROBLEM_FORECAST_PENDING, about_cluster(),
+		"what happens after a failure of %s is not known yet",
+		words_summarize(&names, NAMES_SHOWN));
+}
+
 static void find_in_forecasts(struct finder *finder)
 {
+	find_pending_forecasts(finder);
 	for (int i = 0; i < finder->query->sites; i++)
 		find_in_forecast(finder, &finder->query->site[i]);
 	for (int i = 0; i < finder->query->hosts; i++)

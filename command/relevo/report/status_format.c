@@ -8,6 +8,7 @@
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/forecast.h"
+#include "cluster/memory_use.h"
 #include "cluster/replica_state.h"
 #include "cluster/resource_status.h"
 #include "cluster/votes.h"
@@ -161,6 +162,73 @@ const char *status_place(const struct cluster_state *cluster, const struct clust
 	return text;
 }
 
+/* The forecast for such a failure where the service runs: the worst, if it runs on several nodes.
+ */
+static const struct forecast_site *find_worst(
+	const struct cluster_query *query, int service, enum failure failure)
+{
+	const struct forecast_site *worst = NULL;
+
+	for (int i = 0; i < query->cluster.nodes; i++) {
+		const struct forecast_site *one;
+
+		if (!node_set_has(query->cluster.service[service].on, i))
+			continue;
+		one = cluster_query_forecast(query, i, failure);
+		if (one && (one->is_pending || one->unanswered))
+			return one;
+		if (one && (!worst || one->result[service].kind > worst->result[service].kind))
+			worst = one;
+	}
+	return worst;
+}
+
+const char *status_describe_forecast(
+	const struct cluster_query *query, int service, enum failure failure)
+{
+	const struct forecast_site *site = find_worst(query, service, failure);
+	const struct forecast *one = site ? &site->result[service] : NULL;
+	char nodes[CELL / 2], size[24];
+
+	if (site && (site->is_pending || site->unanswered) && one->kind == FORECAST_NONE)
+		return "unknown";
+	switch (one ? one->kind : FORECAST_NONE) {
+	case FORECAST_NONE:
+		break;
+	case FORECAST_LEAVES:
+		return arena_printf("goes with %.200s", one->reason);
+	case FORECAST_ENDS:
+		if (one->cause == CAUSE_MEMORY)
+			return arena_printf(
+				"would NOT fit, by %s", memory_format(size, one->missing));
+		if (one->cause == CAUSE_SITE)
+			return "stops with its site";
+		return one->cause == CAUSE_LOCAL ? "stops (no failover)" : "would NOT start";
+	case FORECAST_STAYS:
+		return "keeps running";
+	case FORECAST_MOVES:
+		if (forecast_needs_person(site, failure))
+			return "manual failover";
+		status_nodes(&query->cluster, one->on, nodes, sizeof(nodes));
+		return arena_printf("moves to %s in %ld%s s%s", nodes,
+			forecast_downtime(site, service, failure) / 1000 + 1,
+			one->ms < 0 ? "+" : "", one->cause == CAUSE_MEMORY ? ", OVERCOMMITS" : "");
+	}
+	return "";
+}
+
+bool status_has_sites(const struct cluster_state *cluster)
+{
+	int vm_hosts = 0;
+
+	for (int i = 0; i < cluster->nodes; i++) {
+		if (strcmp(cluster->node[i].site, cluster->node[i].name) != 0)
+			return true;
+		vm_hosts += cluster->node[i].memory >= 0;
+	}
+	return vm_hosts < 3 && !status_is_pool(cluster);
+}
+
 bool status_site_loss_needs_person(const struct cluster_query *query)
 {
 	for (int i = 0; i < query->sites; i++)
@@ -170,6 +238,19 @@ bool status_site_loss_needs_person(const struct cluster_query *query)
 				forecast_needs_person(&query->site[i], FAILURE_SITE))
 				return true;
 	return false;
+}
+
+const char *status_manual_failover_note(const struct cluster_query *query)
+{
+	char command[REASON_MAX];
+
+	fencing_watchdog_command(
+		query->cluster.cib, query->corosync_conf, command, sizeof(command));
+	return arena_printf(
+		"%s does not fail over until an administrator confirms that it is off. To change that, %s",
+		status_has_sites(&query->cluster) ? "A site that is lost with its fence devices"
+						  : "A host that loses power with its fence device",
+		command);
 }
 
 bool status_has_site_bound_service(const struct cluster_query *query)

@@ -36,8 +36,18 @@ const char *status_place(
 bool status_mirror(const struct cluster_state *cluster, const struct cluster_service *service,
 	const char **ret_text);
 
+/* What would happen to a service after such a failure where it runs; "" if it runs nowhere. */
+const char *status_describe_forecast(
+	const struct cluster_query *query, int service, enum failure failure);
+
+/* False for a pool whose hosts have no attribute "site". It is shown as hosts, not as sites. */
+bool status_has_sites(const struct cluster_state *cluster);
+
 /* True if some service would not fail over after the loss of its site and its fence devices. */
 bool status_site_loss_needs_person(const struct cluster_query *query);
+
+/* Says so, and how to change it. */
+const char *status_manual_failover_note(const struct cluster_query *query);
 
 /* True if some service may run only at one site, and would stop with it. */
 bool status_has_site_bound_service(const struct cluster_query *query);

@@ -21,7 +21,7 @@
 #include "report/status_backends.h"
 #include "report/status_data.h"
 
-static json_t *names_json(const struct cluster_state *cluster, node_set set)
+json_t *status_names_json(const struct cluster_state *cluster, node_set set)
 {
 	json_t *names = json_array();
 
@@ -132,7 +132,7 @@ static json_t *forecast_json(const struct cluster_query *query, const struct for
 	long downtime = forecast_downtime(site, service, failure);
 
 	return json_pack("{s:s, s:o, s:o, s:s?, s:b, s:o, s:s?, s:o}", "result", words[one->kind],
-		"nodes", names_json(&query->cluster, one->on), "milliseconds",
+		"nodes", status_names_json(&query->cluster, one->on), "milliseconds",
 		number(one->ms, one->ms >= 0), "reason", *one->reason ? one->reason : NULL,
 		"needs_person", forecast_waits_for_person(site, service, failure),
 		"downtime_milliseconds", number(downtime, downtime >= 0 && query->corosync_conf),
@@ -197,9 +197,9 @@ static json_t *services_json(
 				  "s:o, s:o, s:s?, s:s?, s:o, s:o, s:o}",
 				"name", one->name, "kind", service_kind_name(one), "clone",
 				one->clone, "wanted", one->wanted, "managed", one->managed, "nodes",
-				names_json(cluster, one->on), "copies",
-				names_json(cluster, one->copies), "degraded",
-				names_json(cluster, one->degraded), "connections_left",
+				status_names_json(cluster, one->on), "copies",
+				status_names_json(cluster, one->copies), "degraded",
+				status_names_json(cluster, one->degraded), "connections_left",
 				open_connections_json(cluster, one), "since",
 				number(one->since, one->since > 0), "mirrors",
 				mirrors_json(cluster, one), "if_site_fails",
@@ -220,27 +220,33 @@ static json_t *services_json(
 	return services;
 }
 
-static void collect_problem(void *data, const struct problem *problem)
+void status_add_problem_json(void *data, const struct problem *problem)
 {
 	json_array_append_new(data,
 		json_pack("{s:s, s:s, s:s, s:s}", "about", problem->about, "text", problem->text,
 			"advice", problem->advice, "command", problem->command));
 }
 
-int status_print_json(
-	const struct cluster_query *query, const json_t *outage_log, long long now, FILE *to)
+json_t *status_json(const struct cluster_query *query, const json_t *outage_log, long long now)
 {
-	json_t *problems = json_array();
-	int count = problems_find(query, collect_problem, problems);
 	json_t *all = json_pack("{s:I, s:b, s:b, s:o, s:o, s:o, s:o}", "time", (json_int_t)now,
 		"quorate", query->cluster.quorate, "fencing", query->cluster.fencing,
 		"outages_counted_since", number(outage_log_began(outage_log), outage_log != NULL),
 		"nodes", nodes_json(query), "services", services_json(query, outage_log, now),
-		"problems", problems);
+		"problems", json_array());
 
 	json_object_set_new(all, "balancers", balanced_json(query));
 	json_object_set_new(all, "operations", operations_json(query));
 	json_object_set_new(all, "relocations", status_relocations_json(&query->cluster, now));
+	return all;
+}
+
+int status_print_json(
+	const struct cluster_query *query, const json_t *outage_log, long long now, FILE *to)
+{
+	json_t *all = status_json(query, outage_log, now);
+	int count = problems_find(query, status_add_problem_json, json_object_get(all, "problems"));
+
 	if (!all || json_dumpf(all, to, JSON_COMPACT) < 0)
 		count = -ENOMEM;
 	fputc('\n', to);

@@ -12,7 +12,7 @@
 #define NAMES_SHOWN 6
 
 static const char remedy[] =
-	"Stop or shrink a VM, add a host, or correct a host's figure with relevo join --host-memory. This shows the figures.";
+	"Stop or shrink a VM, add a host, or correct a host's figure with relevo join --host-memory.";
 
 enum shortage { SHORTAGE_NO_ROOM, SHORTAGE_DISPLACED, SHORTAGE_OVERCOMMITS };
 
@@ -44,7 +44,7 @@ bool status_node_memory(
 
 static void advise_memory(struct finder *finder)
 {
-	set_advice(finder, remedy, "crm_simulate", "--live-check", "--show-utilization", NULL);
+	set_advice(finder, remedy, NULL);
 }
 
 /* If a host has room for the service and is missing from its allow list, advises adding it. */

@@ -5,7 +5,6 @@
 #include <jansson.h>
 
 #include "base/state.h"
-#include "cib/fence_devices.h"
 #include "cli/common.h"
 #include "cli/plain.h"
 #include "cluster/activities/activity.h"
@@ -13,7 +12,6 @@
 #include "cluster/cluster_state.h"
 #include "cluster/fencing/fencing_time.h"
 #include "cluster/forecast.h"
-#include "cluster/memory_use.h"
 #include "cluster/quorum_settings.h"
 #include "cluster/replica_state.h"
 #include "cluster/resource_status.h"
@@ -103,57 +101,6 @@ static void show_nodes(const struct cluster_state *cluster, long long now, FILE 
 	print_table(&table, to);
 }
 
-/* The forecast for such a failure where the service runs: the worst, if it runs on several nodes.
- */
-static const struct forecast_site *find_worst(
-	const struct cluster_query *query, int service, enum failure failure)
-{
-	const struct forecast_site *worst = NULL;
-
-	for (int i = 0; i < query->cluster.nodes; i++) {
-		const struct forecast_site *one;
-
-		if (!node_set_has(query->cluster.service[service].on, i))
-			continue;
-		one = cluster_query_forecast(query, i, failure);
-		if (one && (!worst || one->result[service].kind > worst->result[service].kind))
-			worst = one;
-	}
-	return worst;
-}
-
-static const char *describe_forecast(
-	const struct cluster_query *query, int service, enum failure failure)
-{
-	const struct forecast_site *site = find_worst(query, service, failure);
-	const struct forecast *one = site ? &site->result[service] : NULL;
-	char nodes[CELL / 2], size[24];
-
-	switch (one ? one->kind : FORECAST_NONE) {
-	case FORECAST_NONE:
-		break;
-	case FORECAST_LEAVES:
-		return arena_printf("goes with %.200s", one->reason);
-	case FORECAST_ENDS:
-		if (one->cause == CAUSE_MEMORY)
-			return arena_printf(
-				"would NOT fit, by %s", memory_format(size, one->missing));
-		if (one->cause == CAUSE_SITE)
-			return "stops with its site";
-		return one->cause == CAUSE_LOCAL ? "stops (no failover)" : "would NOT start";
-	case FORECAST_STAYS:
-		return "keeps running";
-	case FORECAST_MOVES:
-		if (forecast_needs_person(site, failure))
-			return "manual failover";
-		status_nodes(&query->cluster, one->on, nodes, sizeof(nodes));
-		return arena_printf("moves to %s in %ld%s s%s", nodes,
-			forecast_downtime(site, service, failure) / 1000 + 1,
-			one->ms < 0 ? "+" : "", one->cause == CAUSE_MEMORY ? ", OVERCOMMITS" : "");
-	}
-	return "";
-}
-
 static struct row describe_service(const struct cluster_query *query, int number, long long now)
 {
 	const struct cluster_state *cluster = &query->cluster;
@@ -168,31 +115,45 @@ static struct row describe_service(const struct cluster_query *query, int number
 	else if (service->since && node_set_any(service->on))
 		row.cell[4] = status_age(now - service->since);
 	status_mirror(cluster, service, &row.cell[5]);
-	row.cell[6] = describe_forecast(query, number, FAILURE_HOST);
-	row.cell[7] = describe_forecast(query, number, FAILURE_SITE);
+	row.cell[6] = status_describe_forecast(query, number, FAILURE_HOST);
+	row.cell[7] = status_describe_forecast(query, number, FAILURE_SITE);
 	return row;
 }
 
-/* In a pool the services are listed by host. Clones, and what does not run, come last. */
+static int compare_services(const void *one, const void *other, void *services)
+{
+	const struct cluster_service *a = (struct cluster_service *)services + *(const int *)one;
+	const struct cluster_service *b = (struct cluster_service *)services + *(const int *)other;
+	int order = (b->kind == KIND_GUEST) - (a->kind == KIND_GUEST);
+
+	return order ? order : strverscmp(a->name, b->name);
+}
+
+/* The numbers of the services: first the VMs by name, and then the others. */
+static const int *order_services(const struct cluster_state *cluster)
+{
+	int *order = arena_alloc(((size_t)cluster->services + 1) * sizeof(*order));
+
+	for (int i = 0; i < cluster->services; i++)
+		order[i] = i;
+	qsort_r(order, (size_t)cluster->services, sizeof(*order), compare_services,
+		cluster->service);
+	return order;
+}
+
 static void show_services(const struct cluster_query *query, long long now, FILE *to)
 {
 	const struct cluster_state *cluster = &query->cluster;
+	const int *order = order_services(cluster);
 	struct table table = { 0 };
-	int groups = status_is_pool(cluster) ? cluster->nodes : 0;
-	int order[CLUSTER_NODES_MAX + 1];
 
 	add_row(&table, (struct row){ { "SERVICE", "WHAT", "ZONE", "RUNS ON", "FOR", "DRBD",
-				"IF ITS HOST FAILS", "IF ITS SITE IS LOST" } });
-	status_order_nodes(cluster, order);
-	order[groups] = -1;
-	for (int group = 0; group <= groups; group++)
-		for (int i = 0; i < cluster->services; i++) {
-			const struct cluster_service *service = &cluster->service[i];
-			int host = groups && !service->clone ? node_set_first(service->on) : -1;
-
-			if (host == order[group] && !cluster->service[i].is_below)
-				add_row(&table, describe_service(query, i, now));
-		}
+				"IF ITS HOST FAILS",
+				status_has_sites(cluster) ? "IF ITS SITE IS LOST"
+							  : "IF IT LOSES POWER" } });
+	for (int i = 0; i < cluster->services; i++)
+		if (!cluster->service[order[i]].is_below)
+			add_row(&table, describe_service(query, order[i], now));
 	print_table(&table, to);
 }
 
@@ -217,12 +178,13 @@ static void show_balanced(const struct cluster_query *query, FILE *to)
 static void show_data_records(const struct cluster_state *cluster, long long now, FILE *to)
 {
 	struct table table = { 0 };
+	const int *order = order_services(cluster);
 	bool any = false;
 
 	add_row(&table,
 		(struct row){ { "SERVICE", "LAST BACKUP", "LAST VERIFICATION", "SNAPSHOT" } });
 	for (int i = 0; i < cluster->services; i++) {
-		const struct cluster_service *service = &cluster->service[i];
+		const struct cluster_service *service = &cluster->service[order[i]];
 		struct row row = { { service->name, [3] = status_snapshot(service, now) } };
 
 		if (service->is_below)
@@ -239,34 +201,33 @@ static void show_data_records(const struct cluster_state *cluster, long long now
 	print_table(&table, to);
 }
 
-static void print_problem(void *data, const struct problem *problem)
+static void print_remedy(struct problem_printer *printer)
 {
-	fprintf(data, "! %s%s%s\n", plain_text(problem->about), *problem->about ? ": " : "",
-		plain_text(problem->text));
+	if (printer->advice && *printer->advice)
+		cli_print_line(printer->to, "  %s", printer->advice);
+	for (int i = 0; i < printer->commands.count; i++)
+		cli_print_line(printer->to, "    %s", printer->commands.word[i]);
+	printer->commands = (struct words){ 0 };
 }
 
-/* Prints the next steps for a lost node. An inquorate partition must take none of them. */
-static void show_next_steps(const struct cluster_state *cluster, FILE *to)
+void problem_printer_add(void *data, const struct problem *problem)
 {
-	for (int i = 0; i < cluster->nodes && cluster->quorate; i++) {
-		const struct cluster_node *node = &cluster->node[i];
-		const char *name = plain_text(node->name);
+	struct problem_printer *printer = data;
 
-		if (node->state == NODE_LOST && fence_has_watchdog(cluster->cib, node->name))
-			fprintf(to,
-				"(Wait for the fencing. If no device can reach %s, the cluster waits for its watchdog, "
-				"and then fails over by itself.)\n",
-				name);
-		else if (node->state == NODE_LOST)
-			fprintf(to,
-				"(Wait for the fencing. Only if stonith_admin --history %s says that it failed, and you have "
-				"seen that the node is off, run: stonith_admin --confirm %s)\n",
-				name, name);
-		else if (node->state == NODE_OFF && node->fenced)
-			fprintf(to,
-				"(%s is off, and the others continue without it. Switch it on again; if it is lost permanently, reinstall it, and run: relevo join %s)\n",
-				name, name);
-	}
+	if (printer->advice && strcmp(printer->advice, problem->advice) != 0)
+		print_remedy(printer);
+	fprintf(printer->to, "! %s%s%s\n", plain_text(problem->about), *problem->about ? ": " : "",
+		plain_text(problem->text));
+	printer->advice = arena_printf("%s", problem->advice);
+	if (*problem->command)
+		words_add_once(&printer->commands, arena_printf("%s", problem->command));
+}
+
+void problem_printer_finish(struct problem_printer *printer)
+{
+	if (!printer->advice)
+		fputs("No problems.\n", printer->to);
+	print_remedy(printer);
 }
 
 /* With wait_for_all a node that starts alone cannot know whether the other one runs. */
@@ -301,51 +262,6 @@ static void show_queue(const struct cluster_state *cluster, FILE *to)
 	if (waits && works)
 		fputs("(The cluster is starting services. What does not run yet may be waiting for its turn: look again in a minute.)\n",
 			to);
-}
-
-static void show_split_brain(const struct cluster_state *cluster, FILE *to)
-{
-	for (int i = 0; i < cluster->services; i++) {
-		const char *name = plain_text(cluster->service[i].name);
-
-		if (cluster->service[i].is_below ||
-			!service_has_split_brain(cluster, &cluster->service[i]))
-			continue;
-		fprintf(to,
-			"(%s has a split brain. To see what each host would lose, and to choose one, run: relevo recover %s)\n",
-			name, name);
-	}
-}
-
-/* One line for each pair of hosts, because the command covers all of their services. */
-static void show_awaited_nodes(const struct cluster_state *cluster, FILE *to)
-{
-	node_set shown[CLUSTER_NODES_MAX] = { 0 };
-	char advice[PROBLEM_MAX];
-
-	for (int i = 0; i < cluster->services; i++) {
-		struct replica_wait wait = service_replica_wait(cluster, &cluster->service[i]);
-
-		if (wait.kind != WAIT_UNVERIFIED || node_set_has(shown[wait.holder], wait.awaited))
-			continue;
-		node_set_add(&shown[wait.holder], wait.awaited);
-		fprintf(to, "(%s relevo recover --without=%s)\n",
-			plain_text(replica_wait_advice(cluster, &wait, advice, sizeof(advice))),
-			plain_text(cluster->node[wait.awaited].name));
-	}
-}
-
-static void show_cleanups(const struct cluster_state *cluster, FILE *to)
-{
-	for (int i = 0; i < cluster->services; i++) {
-		const char *name = plain_text(cluster->service[i].name);
-
-		if (!service_needs_cleanup(cluster, &cluster->service[i]))
-			continue;
-		fprintf(to,
-			"(To start %s before its failures expire, run: crm_resource --cleanup --resource %s --operation start)\n",
-			name, name);
-	}
 }
 
 /* A host that has joined or was replaced since the setup would not report a failover. */
@@ -389,23 +305,26 @@ static void show_failback(const struct cluster_state *cluster, long long now, FI
 }
 
 /* Prints "web 45 s, db 12 s", including services that have since been deleted. */
-static void show_month(const json_t *outage_log, const char *month, long long now, FILE *to)
+static void show_month(
+	const json_t *outage_log, const char *month, const char *period, long long now, FILE *to)
 {
-	const char *name, *before = " ";
+	struct words outages = { 0 };
+	const char *name;
 	json_t *entry;
 
 	json_object_foreach (json_object_get(outage_log, "services"), name, entry) {
 		json_t *months = outage_log_months(outage_log, name, now);
 		double seconds = json_number_value(json_object_get(months, month));
 
-		if (seconds > 0) {
-			fprintf(to, "%s%s %lld s", before, plain_text(name),
-				(long long)(seconds + 0.999));
-			before = ", ";
-		}
+		if (seconds > 0)
+			words_add(&outages, arena_printf("%s %lld s", plain_text(name),
+						    (long long)(seconds + 0.999)));
 		json_decref(months);
 	}
-	fputs(*before == ' ' ? " nothing\n" : "\n", to);
+	if (outages.count)
+		fprintf(to, "Down %s: %s\n", period, words_join(&outages, ", "));
+	else
+		fprintf(to, "No outage %s.\n", period);
 }
 
 /* This month's outages, and the last one's, as far back as they were counted. */
@@ -418,12 +337,11 @@ static void show_outages(const json_t *outage_log, long long now, FILE *to)
 	for (int back = 0; began && back < 2; back++) {
 		month_name((double)now, back, month);
 		if (strcmp(month, first) > 0)
-			fprintf(to, "Down in %s:", month);
+			show_month(outage_log, month, arena_printf("in %s", month), now, to);
 		else if (strcmp(month, first) == 0)
-			fprintf(to, "Down since %.10s:", problem_time((time_t)began, day));
-		else
-			return;
-		show_month(outage_log, month, now, to);
+			show_month(outage_log, month,
+				arena_printf("since %.10s", problem_time((time_t)began, day)), now,
+				to);
 	}
 }
 
@@ -431,7 +349,6 @@ static void show_outages(const json_t *outage_log, long long now, FILE *to)
 static void show_forecast_notes(const struct cluster_query *query, FILE *to)
 {
 	bool moves = false, untimed = false;
-	char command[REASON_MAX];
 
 	for (int i = 0; i < query->sites; i++)
 		for (int j = 0; j < query->cluster.services; j++) {
@@ -447,13 +364,8 @@ static void show_forecast_notes(const struct cluster_query *query, FILE *to)
 	if (untimed)
 		fputs("(A + means that the start time is not included: pacemaker has none recorded, as after a live migration or a refresh.)\n",
 			to);
-	if (!status_site_loss_needs_person(query))
-		return;
-	fencing_watchdog_command(
-		query->cluster.cib, query->corosync_conf, command, sizeof(command));
-	fprintf(to,
-		"(A site that is lost with its fence devices does not fail over until an administrator confirms that it is off. To change that, %s)\n",
-		plain_text(command));
+	if (status_site_loss_needs_person(query))
+		fprintf(to, "(%s)\n", plain_text(status_manual_failover_note(query)));
 }
 
 static void show_connections_note(const struct cluster_state *cluster, FILE *to)
@@ -471,6 +383,7 @@ static void show_connections_note(const struct cluster_state *cluster, FILE *to)
 int status_print_table(
 	const struct cluster_query *query, const json_t *outage_log, long long now, FILE *to)
 {
+	struct problem_printer printer = { .to = to };
 	int count;
 
 	show_nodes(&query->cluster, now, to);
@@ -484,16 +397,11 @@ int status_print_table(
 	show_balanced(query, to);
 	show_data_records(&query->cluster, now, to);
 	fputc('\n', to);
-	count = problems_find(query, print_problem, to);
-	if (!count)
-		fputs("No problems.\n", to);
+	count = problems_find(query, problem_printer_add, &printer);
+	problem_printer_finish(&printer);
 	show_operations(query, to);
 	show_queue(&query->cluster, to);
-	show_next_steps(&query->cluster, to);
 	show_wait_for_all(query, to);
-	show_split_brain(&query->cluster, to);
-	show_awaited_nodes(&query->cluster, to);
-	show_cleanups(&query->cluster, to);
 	show_silent_nodes(&query->cluster, to);
 	status_print_relocations(&query->cluster, now, to);
 	show_past_migrations(&query->cluster, now, to);

@@ -6,7 +6,16 @@
 #include <jansson.h>
 #include <stdio.h>
 
-#include "cluster/cluster_query.h"
+#include "health/problem.h"
+
+/* Prints problems. Neighbours with the same advice share it, followed by their commands. */
+struct problem_printer {
+	FILE *to;
+	const char *advice; /* of the last problem; NULL: there was none */
+	struct words commands;
+};
+problem_taker problem_printer_add;
+void problem_printer_finish(struct problem_printer *printer);
 
 /*
  * Prints a query made at `now`, a time(2), and the outages in `outage_log`, which may be NULL.

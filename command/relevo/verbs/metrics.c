@@ -62,7 +62,7 @@ static const char *collect_metrics(const struct deadline *deadline, int *ret_err
 	long long now = time(NULL);
 	FILE *to = arena_text_open(&text);
 
-	*ret_error = cluster_query_run(&query, why);
+	*ret_error = cluster_query_with_forecasts(&query, why);
 	if (*ret_error == 0) {
 		json_t *outage_log = outage_log_record(&query.cluster, now, deadline);
 
@@ -83,7 +83,7 @@ static void render_dashboard(const char *before, const struct deadline *deadline
 	char why[REASON_MAX];
 	long long now = time(NULL);
 
-	if (cluster_query_run(&query, why) == 0) {
+	if (cluster_query_with_forecasts(&query, why) == 0) {
 		json_t *outage_log = outage_log_record(&query.cluster, now, deadline);
 
 		dashboard_print(&query, outage_log, now, to);

@@ -18,6 +18,7 @@
 #include "report/power_state.h"
 #include "report/status_format.h"
 #include "report/status_json.h"
+#include "report/status_service.h"
 #include "report/status_table.h"
 #include "verbs/subcommands.h"
 
@@ -25,7 +26,7 @@
 
 static struct {
 	bool json, html, watch;
-	const char *output;
+	const char *output, *name;
 } status;
 
 static const struct param options[] = {
@@ -85,14 +86,17 @@ static enum exit_code query_and_print(FILE *to, const struct deadline *deadline)
 {
 	struct cluster_query query;
 	char why[REASON_MAX];
-	int r = cluster_query_run(&query, why);
+	int r = cluster_query_with_forecasts(&query, why);
 	bool none = r == -ENOENT || r == -ENOTCONN || r == -E2BIG;
 	const char *hint =
 		r == -ENOTCONN && explain_stopped_pacemaker(why) ? NULL : cluster_hint(r);
 	json_t *outage_log = r == 0 ? outage_log_load() : NULL;
+	enum exit_code code = EXIT_OK;
 	int problems = 0;
 
-	if (r == 0 && status.html)
+	if (r == 0 && status.name)
+		code = status_print_service(&query, status.name, outage_log, status.json, to);
+	else if (r == 0 && status.html)
 		problems = dashboard_print(&query, outage_log, time(NULL), to);
 	else if (r == 0 && status.json)
 		problems = status_print_json(&query, outage_log, time(NULL), to);
@@ -111,7 +115,7 @@ static enum exit_code query_and_print(FILE *to, const struct deadline *deadline)
 	cluster_query_free(&query);
 	if (none)
 		return EXIT_REFUSED;
-	return r < 0 || problems ? EXIT_PROBLEM : EXIT_OK;
+	return r < 0 || problems ? EXIT_PROBLEM : code;
 }
 
 /* The previous output stays on the screen or in the file until the new query is complete. */
@@ -136,7 +140,9 @@ static enum exit_code run(char *const operands[])
 {
 	enum exit_code code;
 
-	(void)operands;
+	status.name = operands[0];
+	if (status.name && status.html)
+		return cli_error(0, "leave out the name", "--html shows the whole cluster");
 	if (status.json && status.html)
 		return cli_error(0, "choose one", "--json and --html exclude each other");
 	do {
@@ -149,15 +155,24 @@ static enum exit_code run(char *const operands[])
 
 const struct subcommand status_subcommand = {
 	.name = "status",
-	.operands = "",
+	.operands = "[NAME]",
+	.most = 1,
+	.arguments =
+		(const struct argument_help[]){
+			{ "NAME",
+				"Show only this VM or service, with its disks, addresses, placement and problems." },
+			{ 0 },
+		},
 	.summary = "Show sites and services, and what would happen if a site failed now",
 	.text = "Shows where each service runs and for how long, and the state of its DRBD "
 		"replicas. It also forecasts where and how soon the service would restart if "
 		"its host failed, or if the whole site were lost with its fence devices. The "
 		"forecast comes from Pacemaker's scheduler, and nothing is changed.\n"
 		"Nodes with the same node attribute \"site\" form one site. A node without this "
-		"attribute is a site of its own.",
-	.examples = "relevo status --watch\n"
+		"attribute is a site of its own.\n"
+		"Each problem is followed by its remedy. In a large pool, the forecasts are made in the "
+		"background, and are shown as unknown until they are ready.",
+	.examples = "relevo status --watch\nrelevo status web\n"
 		    "relevo status --html --output=/var/www/html/cluster.html\n",
 	.exit_status[EXIT_OK] = "No problems were found.",
 	.exit_status[EXIT_PROBLEM] =

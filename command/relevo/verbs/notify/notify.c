@@ -146,7 +146,7 @@ static enum exit_code send_test(const struct notify_config *config)
 	struct message message;
 	int r;
 
-	r = cluster_query_run(&query, why);
+	r = cluster_query_with_forecasts(&query, why);
 	message = message_compose(
 		EVENT_TEST, r == 0 ? &query : NULL, NULL, session_self(), time(NULL));
 	cluster_query_free(&query);

@@ -325,7 +325,7 @@ enum exit_code notify_check(const struct notify_config *config)
 	if (lock < 0)
 		return cli_error(
 			-lock, "run it as root", "cannot lock '" STATE_DIR "/notify.lock'");
-	r = cluster_query_run(&query, why);
+	r = cluster_query_with_forecasts(&query, why);
 	/* If Pacemaker was stopped here, the other nodes report that. */
 	if (r == -ENOTCONN || r == -ENOENT) {
 		forget_pending_events();

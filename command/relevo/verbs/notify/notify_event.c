@@ -122,12 +122,17 @@ struct tally {
 	struct health *health;
 };
 
-/* A failed delivery is left out, or each retry that succeeds would be followed by "resolved". */
+/*
+ * A failed delivery is left out, or each retry that succeeds would be followed by "resolved". So is
+ * a forecast that is not ready, which follows each change in a large pool.
+ */
 static void count_problem(void *data, const struct problem *problem)
 {
 	const struct tally *tally = data;
 	int node = cluster_node_number(tally->cluster, problem->about);
 
+	if (problem->code == PROBLEM_FORECAST_PENDING)
+		return;
 	if (problem->code == PROBLEM_NOTIFIER && node >= 0 &&
 		!notifier_of_node(tally->cluster, node).is_stalled)
 		return;
@@ -147,7 +152,7 @@ static bool is_degraded(const struct cluster_state *cluster, int mirror)
 struct health health_read(const struct cluster_query *query)
 {
 	const struct cluster_state *cluster = &query->cluster;
-	struct health health = { 0 };
+	struct health health = { .is_partial = query->pending_forecasts > 0 };
 
 	problems_find(query, count_problem, &(struct tally){ cluster, &health });
 	for (int i = 0; i < cluster->nodes; i++) {
@@ -203,7 +208,7 @@ enum event event_find(const struct notice *last, const struct health *health, lo
 		return EVENT_PROBLEM;
 	if (old->lacks_redundancy && !health->lacks_redundancy)
 		return EVENT_REDUNDANCY_RESTORED;
-	if ((old->has_problems && !health->has_problems) ||
+	if ((old->has_problems && !health->has_problems && !health->is_partial) ||
 		(old->services_down && !health->services_down))
 		return EVENT_RESOLVED;
 	if (has_new_kind(old, health) ||
@@ -227,11 +232,13 @@ static bool follow_improvement(struct notice *last, const struct health *health)
 {
 	bool has_changed = (last->health.down_names & ~health->down_names) != 0;
 
-	has_changed |= has_new_kind(health, &last->health);
 	last->health.down_names &= health->down_names;
-	for (int i = 0; i < KIND_WORDS; i++)
-		last->health.kinds[i] &= health->kinds[i];
-	has_changed |= lower_count(&last->health.problems, health->problems);
+	if (!health->is_partial) {
+		has_changed |= has_new_kind(health, &last->health);
+		for (int i = 0; i < KIND_WORDS; i++)
+			last->health.kinds[i] &= health->kinds[i];
+		has_changed |= lower_count(&last->health.problems, health->problems);
+	}
 	has_changed |= lower_count(&last->health.services_down, health->services_down);
 	has_changed |= lower_count(&last->health.nodes_missing, health->nodes_missing);
 	has_changed |= lower_count(&last->health.diverged, health->diverged);

@@ -41,6 +41,7 @@ struct health {
 	uint64_t kinds[KIND_WORDS]; /* of the problems, as a Bloom filter */
 
 	/* A notice does not store these. */
+	bool is_partial;      /* a forecast is not ready, so its problems may seem to have ended */
 	bool is_fencing;      /* a node is lost, and not fenced yet */
 	bool has_lost_quorum; /* this node had quorum, and Pacemaker reports that it has none */
 };

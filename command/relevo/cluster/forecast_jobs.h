@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Decides when the simulations of failures run. A caller waits only for those that are expected to
+ * be quick. One process in the background runs the others, for the next caller.
+ */
+#ifndef RELEVO_FORECAST_JOBS_H
+#define RELEVO_FORECAST_JOBS_H
+
+#include "cluster/forecast_cache.h"
+#include "cluster/scheduler.h"
+
+/*
+ * Sets the `graph` of each simulation, or `is_pending`, or neither if the scheduler has failed.
+ * `text` is the CIB as input for the scheduler. The caller frees the graphs.
+ */
+void forecast_jobs_run(struct simulation simulations[], int count, const xmlNode *cib,
+	const char *text, struct forecast_cache *cache);
+
+#endif
