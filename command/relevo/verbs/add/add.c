@@ -640,7 +640,7 @@ static void describe_plan(const struct add *add)
 	else if (is_emulated(add))
 		printf("%s runs without KVM: it is slow, and with qemu before 9.0 a live migration can crash it.\n"
 		       "Switch on virtualisation in the hosts' firmware first. Or disable its live migration afterwards:\n"
-		       "  crm_resource --resource %s --meta --set-parameter allow-migrate --parameter-value false\n",
+		       "  relevo change %s live=off\n",
 			add->name, add->name);
 	if (add_options.no_start && !add_is_restore())
 		printf("%s will not be started.\n", add->name);

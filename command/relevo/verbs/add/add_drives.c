@@ -5,9 +5,8 @@
 #include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "storage/storage.h"
+#include "storage/vm_drives.h"
 #include "verbs/add/add_seed.h"
-
-#define IDE_DRIVES 4
 
 /*
  * A NIC other than virtio shows that the operating system has no virtio drivers, so it gets SATA.
@@ -20,40 +19,6 @@ static const char *choose_disk_bus(const xmlNode *domain)
 		if (xml_is(xml_child(disk, "target"), "bus", "virtio"))
 			return "virtio"; /* as the model has it */
 	return !nic || xml_is(xml_child(nic, "model"), "type", "virtio") ? "virtio" : "sata";
-}
-
-/* The first unused name of a drive, from PREFIX and `first` on: "sda", "sdb" and so on. */
-static const char *find_free_target(const xmlNode *devices, const char *prefix, char first)
-{
-	const char *name = arena_printf("%s%c", prefix, first);
-
-	xml_each (disk, devices, "disk")
-		if (xml_is(xml_child(disk, "target"), "dev", name) && first < 'z')
-			return find_free_target(devices, prefix, (char)(first + 1));
-	return name;
-}
-
-/*
- * Adds a <disk> for a block device, an image or an ISO. Two of virt-install's defaults are left
- * out: io='native' blocks qemu's main loop while DRBD suspends I/O, and after discard='unmap' the
- * replicas may differ.
- */
-static xmlNode *write_drive(
-	xmlNode *devices, const char *path, const char *name, const char *bus, bool is_cdrom)
-{
-	bool file = !storage_is_device(path);
-	xmlNode *disk = xml_add(devices, "disk", "type", file ? "file" : "block", "device",
-		is_cdrom ? "cdrom" : "disk", NULL);
-
-	xml_add(disk, "driver", "name", "qemu", "type", file && !is_cdrom ? "qcow2" : "raw",
-		"cache", is_cdrom ? NULL : "none", NULL);
-	/* The VM also starts on a host that lacks the ISO. */
-	xml_add(disk, "source", file ? "file" : "dev", path, "startupPolicy",
-		is_cdrom && file ? "optional" : NULL, NULL);
-	xml_add(disk, "target", "dev", name, "bus", bus, NULL);
-	if (is_cdrom)
-		xml_add(disk, "readonly", NULL);
-	return disk;
 }
 
 /*
@@ -88,15 +53,6 @@ static bool has_scsi_controller(const xmlNode *devices)
 	return false;
 }
 
-static int count_ide_drives(const xmlNode *devices)
-{
-	int count = 0;
-
-	xml_each (disk, devices, "disk")
-		count += xml_is(xml_child(disk, "target"), "bus", "ide");
-	return count;
-}
-
 /* Adds a drive with the first free name from `first` on. Those that IDE cannot take get SATA. */
 static xmlNode *append_drive(struct add *add, xmlNode *devices, const char *path, const char *bus,
 	char first, bool is_cdrom)
@@ -104,11 +60,11 @@ static xmlNode *append_drive(struct add *add, xmlNode *devices, const char *path
 	const char *prefix = strcmp(bus, "virtio") == 0 ? "vd" : "sd";
 
 	if (strcmp(bus, "ide") != 0)
-		return write_drive(
-			devices, path, find_free_target(devices, prefix, first), bus, is_cdrom);
-	if (count_ide_drives(devices) < IDE_DRIVES)
-		return write_drive(
-			devices, path, find_free_target(devices, "hd", 'a'), bus, is_cdrom);
+		return drives_write(devices, path, drives_find_free_target(devices, prefix, first),
+			bus, is_cdrom);
+	if (drives_count_ide(devices) < IDE_DRIVES)
+		return drives_write(
+			devices, path, drives_find_free_target(devices, "hd", 'a'), bus, is_cdrom);
 	add_note(add, "it needs a driver for SATA to see more than %d of its drives", IDE_DRIVES);
 	return append_drive(add, devices, path, "sata", first, is_cdrom);
 }
@@ -157,15 +113,4 @@ void add_write_drives(struct add *add, xmlNode *domain)
 	}
 	write_packaged_cds(add, devices, bus);
 	xml_remove_all(xml_child(domain, "os"), "boot"); /* libvirt refuses both kinds at once */
-}
-
-void add_write_extra_cd(xmlNode *devices)
-{
-	int count = count_ide_drives(devices);
-	bool is_ide = count > 0 && count < IDE_DRIVES;
-
-	write_drive(devices, add_options.cdrom,
-		is_ide ? find_free_target(devices, "hd", 'a')
-		       : find_free_target(devices, "sd", 'd'),
-		is_ide ? "ide" : "sata", true);
 }

@@ -10,9 +10,6 @@
 /* For KVM: replaces the drives and the boot order of a <domain>. */
 void add_write_drives(struct add *add, xmlNode *domain);
 
-/* For KVM: adds the drive of --cdrom. */
-void add_write_extra_cd(xmlNode *devices);
-
 /* The disk boots first. While it is empty, the firmware falls back to the CD of --iso. */
 void add_write_boot_order(xmlNode *domain);
 

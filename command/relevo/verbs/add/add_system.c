@@ -25,6 +25,7 @@
 #include "guest/vm_definition.h"
 #include "libvirt/virt_xml.h"
 #include "remote/reply.h"
+#include "storage/vm_drives.h"
 #include "verbs/add/add_context.h"
 #include "verbs/add/add_disk.h"
 #include "verbs/add/add_drives.h"
@@ -415,7 +416,7 @@ static enum exit_code complete_kvm(
 	enum exit_code code;
 
 	if (add_options.cdrom)
-		add_write_extra_cd(xml_child(domain, "devices"));
+		drives_add_cd(xml_child(domain, "devices"), add_options.cdrom);
 	if (add_options.import && type && !*xml_get(type, "machine") &&
 		(!*xml_get(type, "arch") || strstr(xml_get(type, "arch"), "86")))
 		xml_set(type, "machine", "pc"); /* QEMU's default */
