@@ -8,6 +8,7 @@
 #include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/allow_list.h"
+#include "cluster/cib_draft.h"
 #include "cluster/constraints.h"
 
 struct words host_list_of(const xmlNode *resource)
@@ -153,6 +154,42 @@ const char *host_list_xpath(const char *host)
 	return arena_printf("//rsc_location/rule/expression[substring-after(@id,'" ALLOW_LIST_ENTRY
 			    "')='%s']",
 		encode_host(host));
+}
+
+const char *host_list_ban_id(const xmlNode *vm, const xmlNode *node, enum host_ban kind)
+{
+	return arena_printf("%s" CONSTRAINT_UNPREPARED "%s%s", xml_get(vm, "id"),
+		xml_get(node, "id"), kind == HOST_BAN_ZONE ? ".zone" : "");
+}
+
+void host_list_write_ban(xmlNode *cib, const xmlNode *vm, const xmlNode *node, enum host_ban kind)
+{
+	xmlNode *ban = draft_ensure(draft_section(cib, "constraints"), "rsc_location",
+		host_list_ban_id(vm, node, kind));
+
+	xml_set(ban, "rsc", xml_get(cib_top(vm), "id"));
+	xml_set(ban, "node", xml_get(node, "uname"));
+	xml_set(ban, "score", "-INFINITY");
+	xml_set(ban, "resource-discovery", "never");
+}
+
+static bool is_unprepared(const xmlNode *vm, const char *host)
+{
+	const xmlNode *cib = xmlDocGetRootElement(vm->doc);
+
+	return draft_child(xml_child(cib_configuration(cib), "constraints"),
+		host_list_ban_id(vm, cib_node_by_name(cib, host), HOST_BAN_UNPREPARED));
+}
+
+bool host_list_is_outdated(const xmlNode *vm, const char *host)
+{
+	const struct words holders =
+		is_unprepared(vm, host) ? host_list_holders(vm) : (struct words){ 0 };
+
+	for (int i = 0; i < holders.count; i++)
+		if (!is_unprepared(vm, holders.word[i]))
+			return true;
+	return false;
 }
 
 bool host_list_is_director(const xmlNode *node)

@@ -45,6 +45,14 @@ xmlNode *host_list_write(xmlNode *constraints, const char *resource, enum host_l
 /* An XPath for a host's entries in all allow lists. The last entry of a list cannot be deleted. */
 const char *host_list_xpath(const char *host);
 
+/* A ban keeps a VM off a <node> until relevo join has prepared that, in the VM's zone. */
+enum host_ban { HOST_BAN_UNPREPARED, HOST_BAN_ZONE };
+const char *host_list_ban_id(const xmlNode *vm, const xmlNode *node, enum host_ban kind);
+void host_list_write_ban(xmlNode *cib, const xmlNode *vm, const xmlNode *node, enum host_ban kind);
+
+/* True if the host has the first kind of ban, and another host has a newer definition than it. */
+bool host_list_is_outdated(const xmlNode *vm, const char *host);
+
 /* True for a node that runs only addresses and load balancers, and never a VM. */
 bool host_list_is_director(const xmlNode *node);
 

@@ -114,9 +114,9 @@ relevo_send_files() (
 	file=$(mktemp -p /run)
 	trap 'rm -f "$file"' EXIT
 	# shellcheck disable=SC2029 # the commands and the archive's path are constants
-	if [ -z "$1" ]; then $pack; else ssh "$1" "$pack"; fi >"$file"
+	if [ -z "$1" ]; then $pack; else ssh -- "$1" "$pack"; fi >"$file"
 	# shellcheck disable=SC2029
-	ssh "$2" "umask 077; mkdir -p ${3%/*}; cat >$3" <"$file"
+	ssh -- "$2" "umask 077; mkdir -p ${3%/*}; cat >$3" <"$file"
 )
 
 # ARCHIVE...: installs their files. A file with other content may be that of another VM, and is kept.

@@ -372,23 +372,6 @@ bool join_is_in_zone(const xmlNode *list, const char *host)
 	return false;
 }
 
-const char *join_ban_id(const xmlNode *vm, const xmlNode *node, enum join_ban kind)
-{
-	return arena_printf("%s" CONSTRAINT_UNPREPARED "%s%s", xml_get(vm, "id"),
-		xml_get(node, "id"), kind == JOIN_BAN_ZONE ? ".zone" : "");
-}
-
-void join_write_ban(struct join *join, const xmlNode *vm, const xmlNode *node, enum join_ban kind)
-{
-	xmlNode *ban = draft_ensure(draft_section(join->future.cib, "constraints"), "rsc_location",
-		join_ban_id(vm, node, kind));
-
-	xml_set(ban, "rsc", xml_get(cib_top(vm), "id"));
-	xml_set(ban, "node", xml_get(node, "uname"));
-	xml_set(ban, "score", "-INFINITY");
-	xml_set(ban, "resource-discovery", "never");
-}
-
 /* A replaced host stays in the lists, because a fixed list could not tell that it belongs there. */
 static void ban_replaced_host(struct join *join)
 {
@@ -402,7 +385,7 @@ static void ban_replaced_host(struct join *join)
 		if (*survey_definition_path(vm) && !vm_needs_other_resources(vm) &&
 			join_is_listed(list, host) &&
 			(node_verdict(vm, host) != NODE_BANNED || join_is_in_zone(list, host)))
-			join_write_ban(join, vm, node, JOIN_BAN_REPLACED);
+			host_list_write_ban(join->future.cib, vm, node, HOST_BAN_UNPREPARED);
 	}
 }
 

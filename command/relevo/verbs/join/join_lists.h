@@ -19,9 +19,4 @@ bool join_is_listed(const xmlNode *list, const char *host);
 /* A VM's zone is that of the other hosts in its list. */
 bool join_is_in_zone(const xmlNode *list, const char *host);
 
-/* A ban keeps a VM off a <node> until relevo join has prepared that, in the VM's zone. */
-enum join_ban { JOIN_BAN_REPLACED, JOIN_BAN_ZONE };
-const char *join_ban_id(const xmlNode *vm, const xmlNode *node, enum join_ban kind);
-void join_write_ban(struct join *join, const xmlNode *vm, const xmlNode *node, enum join_ban kind);
-
 #endif

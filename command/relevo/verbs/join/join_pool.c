@@ -17,6 +17,7 @@
 #include "guest/host_list.h"
 #include "guest/host_vacancy.h"
 #include "guest/hypervisor.h"
+#include "guest/placement/disk_marks.h"
 #include "guest/vm_needs.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
@@ -25,7 +26,6 @@
 #include "verbs/join/join_future.h"
 #include "verbs/join/join_hold.h"
 #include "verbs/join/join_lists.h"
-#include "verbs/join/join_marks.h"
 #include "verbs/join/join_xen.h"
 
 #define QUERY_MS 60000
@@ -80,7 +80,8 @@ static const struct survey_node *find_source(
 		const char *text = survey_definition(target->survey, node, vm), *seed;
 		int rank;
 
-		if (!text || !words_contain(&holders, node->name))
+		if (!text || !words_contain(&holders, node->name) ||
+			host_list_is_outdated(vm, node->name))
 			continue;
 		seed = vm_needs_read(vm, text).seed;
 		rank = 4 * !constraints_forbid(vm, node->name) +
@@ -172,7 +173,7 @@ static void require_marks(const struct join *join, const struct target *target,
 	shared = marker && may_be_own ? list_shared_files(join, marker, files) : *files;
 	if (marker && shared.count)
 		require_all(target, "marked",
-			join_mark_disks(marker->name, target->node->name, &shared), &shared);
+			disk_marks_add(marker->name, target->node->name, &shared), &shared);
 	else if (!may_be_own && (has_others || !holders.count))
 		fputs("missing - no other host of the VM answers, so its storage cannot be compared\n",
 			target->table);
@@ -224,6 +225,8 @@ static void require_vm(const struct join *join, struct target *target, const xml
 		uri = host_libvirt_uri(&target->node->facts);
 	if (strncmp(path, "/etc/", 5) == 0)
 		send_file(target, source, path);
+	if (vm_needs_other_resources(vm)) /* which provide the rest only where they run */
+		return;
 	fprintf(target->table, "path - %s\n", path);
 	if (needs.seed && survey_has_seed(source, needs.seed))
 		send_file(target, source, needs.seed);
@@ -281,11 +284,11 @@ static const xmlNode *find_vacancy(
 static const char *find_ban(const struct join *join, const xmlNode *primitive, const xmlNode *node)
 {
 	const xmlNode *bans = draft_section(join->future.cib, "constraints");
-	const char *id = join_ban_id(primitive, node, JOIN_BAN_REPLACED);
+	const char *id = host_list_ban_id(primitive, node, HOST_BAN_UNPREPARED);
 
 	if (draft_child(bans, id))
 		return id;
-	id = join_ban_id(primitive, node, JOIN_BAN_ZONE);
+	id = host_list_ban_id(primitive, node, HOST_BAN_ZONE);
 	return draft_child(bans, id) &&
 			       join_is_in_zone(host_list_find(primitive), xml_get(node, "uname"))
 		       ? id
@@ -335,7 +338,7 @@ static void consider(
 		return;
 	}
 	if (is_vm && check_hypervisor(target, primitive) && *survey_definition_path(primitive) &&
-		!vm_needs_other_resources(primitive))
+		(host_list_is_outdated(primitive, host) || !vm_needs_other_resources(primitive)))
 		require_vm(join, target, primitive);
 	if (is_vm) {
 		warn_of_utilization(primitive, node);
@@ -367,7 +370,7 @@ static void check_target(struct join *join, struct target *target)
 	target->input = arena_own(text);
 	if (target->fixed)
 		cli_report("warning",
-			"these VMs have fixed hosts, and cannot run on '%s':%s (give it a VM's definition and storage, and add it with crm configure edit VM.allowed-hosts)",
+			"these VMs have fixed hosts, and cannot run on '%s':%s (relevo change VM hosts=HOST,... adds it)",
 			target->node->name, target->fixed);
 }
 
@@ -419,7 +422,7 @@ static void plan_target(struct join *join, const struct target *target)
 
 void join_plan_pool(struct join *join)
 {
-	join_plan_marks(&join->plan);
+	disk_marks_plan(&join->plan);
 	for (int i = 0; i < pool.count; i++) {
 		storage_access_plan_hook(&join->plan, join->future.cib, pool.target[i].node->name);
 		if (*pool.target[i].input)
