@@ -66,7 +66,8 @@ static enum exit_code release_vm(struct join *join, const xmlNode *old, const xm
 		else if (is_pool)
 			delete_entry(join, list, host);
 		else
-			join_write_ban(join, vm, cib_node_by_name(after, host), JOIN_BAN_ZONE);
+			host_list_write_ban(
+				join->future.cib, vm, cib_node_by_name(after, host), HOST_BAN_ZONE);
 	}
 	if (hosts.count && !kept.count)
 		return cli_error(0, "add another host to its zone first, or relevo remove it",

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * join_marks: a mark is an empty directory with a random name, which no copy can have. The marks
+ * disk_marks: a mark is an empty directory with a random name, which no copy can have. The marks
  * are deleted before any host is admitted. So a repeated command finds those of an interrupted one.
  */
-#include "verbs/join/join_marks.h"
+#include "guest/placement/disk_marks.h"
 
 #include "cli/common.h"
 #include "guest/guest_xml.h"
@@ -37,7 +37,7 @@ static struct source *find_or_add_source(const char *host)
 	return *end;
 }
 
-const char *join_mark_disks(const char *source, const char *target, const struct words *disks)
+const char *disk_marks_add(const char *source, const char *target, const struct words *disks)
 {
 	struct source *entry = find_or_add_source(source);
 
@@ -54,7 +54,7 @@ static const char *as_lines(const struct words *words)
 	return arena_printf("%s\n", words_join(words, "\n"));
 }
 
-void join_plan_marks(struct plan *plan)
+void disk_marks_plan(struct plan *plan)
 {
 	struct words awaited = { 0 };
 	struct plan_step *step;
