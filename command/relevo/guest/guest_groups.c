@@ -106,7 +106,10 @@ const char *guest_find_group_sharer(
 {
 	struct words hosts = guest_group_hosts(guest, host, group);
 
-	return hosts.count > 1 ? hosts.word[1] : NULL;
+	if (hosts.count > 1)
+		return hosts.word[1];
+	/* Without DRBD, a host of the VM that is off can reach its volumes only by sharing them. */
+	return hosts.count && !guest->mirrors ? guest->missing : NULL;
 }
 
 enum exit_code guest_check_group_local(const struct guest *guest, const struct host_facts *host,

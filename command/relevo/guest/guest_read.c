@@ -167,6 +167,8 @@ static enum definition_rank rank_definition(const struct guest *guest, const cha
 {
 	if (host_name_equal(host, guest->on))
 		return RANK_RUNNING;
+	if (guest->primitive && host_list_is_outdated(guest->primitive, host))
+		return RANK_BANNED;
 	if (!guest->primitive || !constraints_forbid(guest->primitive, host))
 		return RANK_ALLOWED;
 	return node_verdict_lasting(guest->primitive, host) == NODE_ALLOWED ? RANK_BANNED_FOR_NOW
@@ -491,6 +493,8 @@ static void drop_offline_hosts(struct guest *guest)
 		else
 			guest->missing = guest->hosts[i];
 	}
+	if (!guest->count && count) /* check_nodes() refuses it */
+		add_host(guest, guest->missing);
 }
 
 static enum exit_code read_guest(
@@ -509,7 +513,7 @@ static enum exit_code read_guest(
 		code = check_zone(ret, wish->zone);
 	if (code == EXIT_OK)
 		code = find_hosts(ret, wish);
-	if (code == EXIT_OK && !needs_all)
+	if (code == EXIT_OK && !needs_all && ret->primitive)
 		drop_offline_hosts(ret);
 	if (code == EXIT_OK)
 		code = check_nodes(ret);
