@@ -3,6 +3,7 @@
 #include "guest/guest_kept.h"
 
 #include "cli/common.h"
+#include "guest/drbd/drbd_config.h"
 #include "guest/guest.h"
 #include "guest/guest_groups.h"
 #include "guest/guest_parts.h"
@@ -59,6 +60,14 @@ static bool is_plain_disk(const struct guest *guest, const struct host_volume *v
 	return false;
 }
 
+/* Such a replica may have been written since an interrupted run has given it up. */
+static bool is_up_alone(const struct drbd_replica *replica)
+{
+	const struct drbd *state = drbd_host_state(replica->host, replica->mirror);
+
+	return state && !drbd_good_peer(state);
+}
+
 bool guest_keeps_volume(
 	const struct guest *guest, bool keep_disks, int host, const struct host_volume *volume)
 {
@@ -73,7 +82,8 @@ bool guest_keeps_volume(
 		guest_find_group_sharer(guest, facts, volume->group))
 		return true;
 	if (is_given_up(guest, volume))
-		return false;
+		return replica && volume_same(replica->backing, volume->path) &&
+		       is_up_alone(replica);
 	return !replica ||
 	       (volume_same(replica->backing, volume->path) && is_chosen(guest, replica));
 }
