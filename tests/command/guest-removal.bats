@@ -251,6 +251,14 @@ steps() { # PATTERN
 	# shellcheck disable=SC2016 # for the stand-in's shell
 	sed -i '1a [ $(uname -n) = kvm-01 ] || exit 0' bin/drbdsetup
 	refused r0 remove shop --keep-disk
+	# It has come up on one host alone. The kept replica is then Consistent, and the other one may have been written.
+	cp bin/drbdsetup connected
+	sed 's/Inconsistent/Consistent/; s/:Connected/:Connecting/; s/peer-disk:UpToDate/peer-disk:DUnknown/' connected >bin/drbdsetup
+	plan remove shop --keep-disk
+	[ "$(steps lvremove)" = "kvm-02 lvremove /dev/vg/r0" ]
+	sed -i '2s/kvm-01/kvm-02/' bin/drbdsetup
+	plan remove shop --keep-disk
+	[ "$(steps 'lvremove|drbdadm down')" = "kvm-01 drbdadm kvm-02 drbdadm" ]
 	stand_in drbdsetup : # down, as the interrupted run has left it
 	plan remove shop --keep-disk
 	[ "$(steps lvremove)" = "kvm-02 lvremove /dev/vg/r0" ]

@@ -66,7 +66,8 @@ static bool risks_good_replica(const struct guest *guest, bool keep, const char 
 			guest, keep, (int)(replica->host - guest->facts), volume);
 		deletes |= !is_kept;
 		state = drbd_host_state(replica->host, mirror);
-		if (state)
+		/* A good replica that has come up without its peer is only Consistent. */
+		if (state && !(is_kept && state->disk == DRBD_CONSISTENT))
 			is_doubtful |= !is_kept || state->disk != DRBD_UPTODATE;
 	}
 	return deletes && is_doubtful;
