@@ -263,3 +263,50 @@ started_before() { # RESOURCE [OPTION of crm_simulate...]
 	relevo change web after=- --yes
 	[ -z "$(started_before web)" ]
 }
+
+@test "a VM on DRBD keeps its hosts, and changes without its peer only what needs no replica" {
+	web_runs "$(block_disk /dev/drbd0)"
+	sed -i "s|</nodes>|<node id='3' uname='kvm-03'/>&|
+		s|</constraints>|<rsc_location id='no' rsc='web' node='kvm-03' score='-INFINITY'/>&|" cib.xml
+	for hosts in kvm-01,kvm-03 kvm-01 -; do
+		refused replica=HOST change web hosts=$hosts
+	done
+	sed -i "s/\(uname='kvm-02'\) in_ccm[^>]*'member'/\1 in_ccm='false' crmd='offline' join='down' expected='down'/" cib.xml
+	for change in vda=+1G disk=+1G vdb=- vda@fast firmware=replicated; do
+		refused 'needs both DRBD replicas' change web $change
+	done
+	refused 'DRBD replica' remove web
+	plan change web memory=64M
+	has "$(<said)" 'cannot fail over' 'relevo join kvm-02'
+	[ "$(grep -oE 'web.unprepared.2|^relevo_replace_private /' plan | uniq | xargs)" = 'web.unprepared.2 relevo_replace_private /' ] || fail "$(<plan)"
+	run -1 grep '^# on .*kvm-02' plan
+	sed -i "s/\(uname='kvm-02' [^>]*\)expected='down'/\1expected='member'/" cib.xml
+	refused "'kvm-02' is missing" change web memory=64M
+}
+
+@test "iso= and cdrom= change the CD of a running VM and of its definition, and never the seed" {
+	local seed=/var/lib/libvirt/images/web-seed.iso
+	cd_drive() { echo "<disk type='file' device='cdrom'><source file='$1'/><target dev='$2'/></disk>"; }
+	media() { # of the running VM, and in the definition
+		/usr/bin/virsh -q domblklist web | awk '{ print $2 }' | xargs
+		xmllint --xpath //source/@file /etc/relevo/web.xml | cut -d'"' -f2 | xargs
+	}
+	truncate -s 1M $seed /run/{install,tools,"R&D"}.iso
+	web_runs "$(cd_drive $seed hda)"
+	refused 'no CD drive' change web cdrom=-
+	refused "no '/run/none.iso'" change web cdrom=/run/none.iso
+	plan change web cdrom=/run/tools.iso
+	has "$(input ^relevo_replace_private)" "$seed" /run/tools.iso 'dev="sdd"'
+	run -1 grep update-device plan
+
+	web_runs "$(cd_drive $seed hda) $(cd_drive /run/install.iso hdb) $(cd_drive /run/tools.iso hdc)"
+	hide_domains
+	virsh -q create --paused /etc/relevo/web.xml
+	relevo change web iso=- --yes
+	[ "$(media)" = "$seed - /run/tools.iso"$'\n'"$seed /run/tools.iso" ]
+	relevo change web iso=- --yes
+	relevo change web iso=/run/tools.iso 'cdrom=/run/R&D.iso' --yes
+	[ "$(media | head -1)" = "$seed /run/tools.iso /run/R&D.iso" ]
+	[ "$(grep -o 'startupPolicy="optional"' /etc/relevo/web.xml | wc -l)" = 2 ]
+	virsh -q destroy web
+}

@@ -683,6 +683,46 @@ print_step() { # FUNCTION
 	run -1 grep unprepared cib.xml
 }
 
+@test "a host that was off during a change gets the definition and its VM back, but not from its own copy" {
+	vm web "$PWD/shared/web"
+	drbd_vm db h2 192.0.2.2
+	cluster 2
+	join h2
+	sed -i '/<node_state id="2"/s/in_ccm.*"member"/in_ccm="false" crmd="offline" join="down" expected="down"/' cib.xml
+	/usr/sbin/crm_simulate --xml-file cib.xml --simulate --save-output cib.xml >/dev/null
+	stand_in crm_node 'case $1 in --list) ;; --quorum) echo 1 ;; *) echo $HOST ;; esac'
+	stand_in crm_resource :
+	on h1 'relevo change web vcpus=3 --yes; relevo change db vcpus=3 --yes'
+	run -1 grep '>3<' host/h2/relevo/{web,db}.xml
+	settle 2
+	run -1 on h1 'relevo status --json'
+	[[ $output == *'not prepared for web'* && $output == *'relevo join h2'* ]] || fail "$output"
+	mv host/h1/relevo/db.xml .
+	join h2
+	grep db.unprepared cib.xml
+	mv db.xml host/h1/relevo
+	join h2
+	run -1 grep unprepared cib.xml
+	[ "$(grep -l '>3<' host/h2/relevo/{web,db}.xml | wc -l)" = 2 ]
+}
+
+@test "a host that hosts= adds needs the bridge and the same directory, and gets the definition" {
+	vm web "$PWD/shared/web"
+	ban web h3
+	cluster 3
+	join h2
+	cibadmin --delete --xml-text '<rsc_location id="web-not-h3"/>'
+	rm host/h[12]/images/web-seed.iso
+	sed -i 's|seed.iso.|& startupPolicy="optional"|' host/h[12]/relevo/web.xml
+	rmdir host/h3/net/br0
+	refused "no interface 'br0'" change web hosts=h1,h2,h3
+	mkdir host/h3/net/br0
+	plan change web hosts=h1,h2,h3
+	grep '^relevo_check_marked_disk .relevo-join-' plan
+	apply
+	cmp host/h[13]/relevo/web.xml
+}
+
 # bats test_tags=night
 @test "a vacant replica goes to a host of the same zone, which then gets its VM" {
 	HOLDERS=h1 drbd_vm db relevo-vacant 0.0.0.0

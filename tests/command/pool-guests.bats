@@ -425,3 +425,134 @@ meanwhile() { # WORD COMMANDS
 	sed -i "s|</devices>|<interface type='vdpa'><source dev='/dev/vhost-vdpa-0'/></interface>&|" /etc/relevo/web.xml
 	refused 'device of its host' add copy $IMAGE --folder="$WORK/shared" --like=web --max-memory=1G
 }
+
+# The VMs stay where they are unless something outweighs that, as after relevo join.
+sticky_pool() { # HOST...
+	pool "$@"
+	CIB_file=cib.xml crm_attribute --type rsc_defaults --name resource-stickiness --update 200
+}
+
+switch_off() { # HOST-NUMBER [EXPECTED]
+	sed -i "/<node_state id=.$1./s/in_ccm=[^>]*expected=.member./in_ccm='false' crmd='offline' join='down' expected='${2-down}'/" cib.xml
+}
+
+switch_on() { # HOST-NUMBER
+	sed -i "/<node_state id=.$1./s/in_ccm=[^>]*expected=.[a-z]*./in_ccm='true' crmd='online' join='member' expected='member'/" cib.xml
+}
+
+# The constraints and meta-attributes, in any order.
+settings() {
+	xmllint --xpath '//constraints/*|//primitive/meta_attributes/nvpair' cib.xml | sed 's/^ *//' | sort
+}
+
+# bats test_tags=night
+@test "change writes priority, home and apart as add does, and removes them" {
+	sticky_pool "" "" ""
+	enter dns1 --home=kvm-01 --apart=dns
+	cp cib.xml first.xml
+	enter dns2 --home=kvm-02 --apart=dns --priority=5
+	settings >wanted
+	cp first.xml cib.xml
+	rm /etc/relevo/dns2.xml
+	enter dns2 --home=kvm-01
+	settings >plain
+	run -0 relevo change dns2 home=KVM-02 apart=dns priority=5 --yes
+	has "$output" 'kept apart from dns1' "will live-migrate 'dns" 'N+1 holds'
+	settings | diff wanted -
+	plan change dns2 home=kvm-02 apart=dns priority=5
+	[ ! -s plan ]
+	relevo change dns2 priority=- --yes
+	grep -F dns2-apart-from-dns1 cib.xml
+	relevo change dns2 apart=- home=kvm-01 vcpus=1 --yes
+	settings | diff plain -
+	relevo change dns2 home=- --yes
+	run -1 grep dns2-home cib.xml
+}
+
+@test "change names its keys, and refuses a bad placement or one that restarts or stops a VM" {
+	sticky_pool "" "" ""
+	enter web --home=kvm-01
+	for row in 'prio=5:priority, apart' 'size=5G:unknown key' 'priority=5G:0 to 100000' 'apart=a/b:one word' 'home=x:kvm-03' \
+		'live=maybe:live=on' 'cdrom=a.iso:absolute' 'hosts=kvm-01:two hosts' 'zone=dmz:two hosts'; do
+		refused "${row#*:}" change web "${row%%:*}"
+	done
+	refused twice change web home=kvm-01 home=kvm-02
+	refused 'one command for each' change web hosts=kvm-01,kvm-02 vcpus=1
+	refused 'may not run' change web hosts=kvm-01,kvm-02 home=kvm-03
+	relevo change web live=off --yes
+	refused "would restart 'web'" change web hosts=kvm-02,kvm-03
+	CIB_file=cib.xml crm_attribute --node kvm-02 --name standby --update on
+	CIB_file=cib.xml crm_attribute --node kvm-03 --name standby --update on
+	refused "would stop 'web'" change web live=on hosts=kvm-02,kvm-03
+}
+
+# bats test_tags=night
+@test "zone= and hosts= move a VM to hosts that have its storage, and hosts=- makes it a pool's again" {
+	sticky_pool zone=office zone=office zone=dmz zone=dmz
+	enter web --home=kvm-01
+	touch shared/web.qcow2
+	refused "not in the zone 'office'" change web hosts=kvm-01,kvm-03
+	mv bin/stat bin/stat.nfs
+	# shellcheck disable=SC2016 # for the stand-in's shell
+	stand_in stat '[ "$1 $(uname -n)" != "-f kvm-04" ] || exec echo ext4; exec stat.nfs "$@"'
+	refused "could not start on 'kvm-04'" change web zone=dmz
+	mv bin/stat.nfs bin/stat
+	stand_in_virsh 'kvm-03:*domxml*) echo "error: the CPU is incompatible" >&2; exit 1 ;;'
+	refused 'CPU is incompatible' change web zone=dmz
+	stand_in_virsh '*" dumpxml "*) exit 1 ;;'
+	run -0 relevo change web zone=dmz --yes
+	has "$output" "live-migrate 'web' to 'kvm-0" 'kvm-01 is not its home'
+	[ "$(places web kvm-03) $(places web kvm-03 kvm-04)" = 'kvm-04 nowhere' ]
+	grep web.allowed-pool cib.xml
+	relevo change web zone=- hosts=kvm-02,kvm-03 --yes
+	[ "$(places web kvm-03) $(places web kvm-02 kvm-03)" = 'kvm-02 nowhere' ]
+	grep web.allowed-hosts cib.xml
+	relevo change web hosts=- zone=dmz --yes
+	[ "$(places web kvm-03)" = kvm-04 ]
+	grep web.allowed-pool cib.xml
+}
+
+@test "a new host must share the volume group, and one that is off blocks neither change nor remove" {
+	add_to_group
+	sed -i "s|</nodes>|<node id='3' uname='kvm-03'/>&|
+		s|</status>|\n<node_state id='3' uname='kvm-03' in_ccm='true' crmd='online' join='member' expected='member'/>&|" cib.xml
+	refused "'kvm-03' does not share the volume group 'san'" change web hosts=kvm-01,kvm-03
+	switch_off 3
+	switch_off 2 member
+	refused 'may still run' change web vcpus=1
+	refused 'may still run' remove web
+	switch_on 2
+	switch_off 2
+	relevo change web priority=3 --yes
+	run -1 grep unprepared cib.xml
+	run -0 relevo change web vcpus=1 disk=+8M --yes
+	has "$output" 'relevo join kvm-02'
+	grep -F /dev/san/web-vdb /etc/relevo/web.xml
+	relevo change web vdb=- --yes
+	switch_on 2
+	crm_resource --resource web --meta --delete-parameter target-role
+	[ "$(places web kvm-01)" = nowhere ]
+	crm_resource --resource web --meta --set-parameter target-role --parameter-value Stopped
+	switch_off 1
+	refused 'current definition' change web vcpus=2
+	switch_on 1
+	switch_off 2
+	cp lvm/volumes/web/tags tags
+	echo relevo:vm=7d2f6c11-9a0b-4b7e-8c52-3a5d8c1a7d02 >lvm/volumes/web/tags
+	refused 7d2f6c11 remove web
+	cp tags lvm/volumes/web/tags
+	run -0 relevo remove web --yes
+	has "$output" 'off (kvm-02)'
+	[ -z "$(ls lvm/volumes)" ]
+	run -1 grep -E '<primitive|<rsc_location' cib.xml
+}
+
+@test "a change is not made if the host that was off has returned during the confirmation" {
+	pool "" "" ""
+	enter web --home=kvm-01
+	cp cib.xml online.xml
+	switch_off 3
+	meanwhile relevo_is_released 'cp online.xml cib.xml'
+	run -2 relevo change web vcpus=1 --yes
+	has "$output" 'kvm-03 is back'
+}

@@ -109,6 +109,12 @@ m0.allows.kvm-03*'relevo_replica_await_resync r0'*'check_in_sync r0'*web.allows.
 	[ "$(allowed web), $(allowed m0)" = 'kvm-01 kvm-03, kvm-01 kvm-03' ]
 }
 
+@test "the old host takes along the ban from a change that it has missed" {
+	web_runs "<rsc_location id='web.unprepared.2' rsc='web' node='kvm-02' score='-INFINITY'/>"
+	plan "${MOVE[@]}"
+	grep '^relevo_cib_delete .*web.unprepared.2' plan
+}
+
 @test "replica= and remove are refused if Pacemaker would not stop what they need stopped" {
 	web_runs
 	CIB_file=$WORK/cib.xml /usr/sbin/crm_resource --resource web --meta --set-parameter maintenance --parameter-value true

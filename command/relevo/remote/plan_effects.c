@@ -26,7 +26,7 @@ static const xmlNode *find_base(const struct plan *plan)
 	return present ? xmlDocGetRootElement(present) : NULL;
 }
 
-static xmlNode *apply_edits(const struct plan *plan, const xmlNode *cib)
+xmlNode *plan_apply_edits(const struct plan *plan, const xmlNode *cib)
 {
 	xmlNode *copy = draft_begin(cib).cib;
 
@@ -123,7 +123,7 @@ static bool is_simulated(const struct plan *plan)
 {
 	const xmlNode *simulated = cib_effects_last_simulated();
 
-	return simulated && !cib_effects_possible(simulated, apply_edits(plan, simulated));
+	return simulated && !cib_effects_possible(simulated, plan_apply_edits(plan, simulated));
 }
 
 void plan_warn_of_effects(struct plan *plan)
@@ -136,7 +136,7 @@ void plan_warn_of_effects(struct plan *plan)
 	before = is_simulated(plan) ? NULL : find_base(plan);
 	if (!before)
 		return;
-	after = apply_edits(plan, before);
+	after = plan_apply_edits(plan, before);
 	if (cib_effects_possible(before, after) && may_others_run(plan->subject, before, after))
 		report_effects(plan->subject, before, after);
 }

@@ -12,4 +12,7 @@
  */
 void plan_warn_of_effects(struct plan *plan);
 
+/* A copy of the <cib> with the edits of the steps so far. */
+xmlNode *plan_apply_edits(const struct plan *plan, const xmlNode *cib);
+
 #endif

@@ -32,7 +32,7 @@ struct shared_group shared_group_find(const struct guest *guest, const char *nam
 	if (found.group)
 		hosts = guest_group_hosts(guest, found.facts, name);
 	found.hosts = words_join(&hosts, " ");
-	found.is_shared = hosts.count > 1;
+	found.is_shared = found.group && guest_find_group_sharer(guest, found.facts, name);
 	found.is_local = !found.is_shared && guest_is_local(guest);
 	return found;
 }

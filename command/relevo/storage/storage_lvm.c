@@ -252,6 +252,10 @@ static enum exit_code grow_disk(struct disk_change *change, const struct grown_d
 	if (!volume || !group.group)
 		return cli_error(
 			0, NULL, "'%s' on '%s' is not an LVM volume", grown->disk->path, guest->on);
+	if (guest->missing && !*guest_resource_group(guest->primitive))
+		return cli_error(0, "try again when it is back",
+			"'%s' is missing, and may have '%s' active with its old size",
+			guest->missing, volume->path);
 	if (group.is_shared)
 		storage_access_require_group(change->plan, group.hosts, volume->group, false);
 	size = guest_round_to_extents(group.group, grown->target);

@@ -24,6 +24,7 @@
 #include "guest/guest_steps.h"
 #include "guest/host_list.h"
 #include "guest/hypervisor.h"
+#include "guest/placement/absent_hosts.h"
 #include "guest/vm_definition.h"
 #include "libvirt/virt_files.h"
 #include "libvirt/virt_xml.h"
@@ -551,6 +552,13 @@ static enum exit_code remove_guest(struct plan *plan, const struct guest *guest)
 		return code;
 	if (!plan_options.print)
 		describe_plan(guest);
+	if (guest->missing) {
+		const struct words absent = absent_hosts_list(guest);
+
+		cli_report(guest->name,
+			"its files stay on the hosts that are off (%s); when they are back, repeat this command",
+			words_join(&absent, ", "));
+	}
 	code = plan_execute(plan);
 	if (code == EXIT_OK && !plan_options.print)
 		cli_report(guest->name, "removed");
@@ -560,7 +568,7 @@ static enum exit_code remove_guest(struct plan *plan, const struct guest *guest)
 static enum exit_code read_and_remove_guest(const char *name)
 {
 	static struct guest guest;
-	enum exit_code code = guest_read(&guest, name);
+	enum exit_code code = guest_read_online(&guest, name);
 	struct plan plan = {
 		.subject = guest.id,
 		.self = guest.self,
@@ -570,6 +578,13 @@ static enum exit_code read_and_remove_guest(const char *name)
 
 	if (code == EXIT_OK)
 		code = drbd_check_not_moving(&guest);
+	if (code == EXIT_OK && guest.missing && guest.mirrors)
+		code = cli_error(0,
+			"try again when it is back, or after relevo leave if it is gone for good",
+			"'%s' is missing: it would return with a DRBD replica of '%s'",
+			guest.missing, name);
+	if (code == EXIT_OK)
+		code = absent_hosts_check(&plan, &guest);
 	if (code == EXIT_OK)
 		code = remove_guest(&plan, &guest);
 	return code;

@@ -6,6 +6,7 @@
 #include "verbs/change/change.h"
 
 #include <ctype.h>
+#include <fnmatch.h>
 #include <stdint.h>
 
 #include "balancing/service_command.h"
@@ -24,6 +25,8 @@
 #include "guest/guest_read.h"
 #include "guest/host_list.h"
 #include "guest/hypervisor.h"
+#include "guest/placement/absent_hosts.h"
+#include "guest/placement/placement.h"
 #include "guest/protection/protection.h"
 #include "ocf/param.h"
 #include "remote/operation.h"
@@ -32,12 +35,14 @@
 #include "remote/shell.h"
 #include "storage/guest_rewrite.h"
 #include "storage/storage_proof.h"
+#include "verbs/change/change_cd.h"
 #include "verbs/change/change_check.h"
 #include "verbs/change/change_context.h"
 #include "verbs/change/change_device.h"
 #include "verbs/change/change_disk.h"
 #include "verbs/change/change_firmware.h"
 #include "verbs/change/change_order.h"
+#include "verbs/change/change_placement.h"
 #include "verbs/change/change_replica.h"
 #include "verbs/change/change_size.h"
 #include "verbs/subcommands.h"
@@ -45,6 +50,18 @@
 #define REQUESTS_MAX 32
 
 #define EXAMPLES "vda=+10G, memory=4G, vcpus=2, net=+br1"
+
+/* The keys besides the names of disks. */
+static const struct {
+	const char *name;
+	enum change_kind kind;
+} keys[] = { { "memory", CHANGE_MEMORY }, { "vcpus", CHANGE_CPUS }, { "cpus", CHANGE_CPUS },
+	{ "cpu", CHANGE_CPU_MODEL }, { "pin", CHANGE_PIN }, { "disk", CHANGE_ADD_DISK },
+	{ "iso", CHANGE_CD }, { "cdrom", CHANGE_CD }, { "net", CHANGE_ADD_NIC },
+	{ "firmware", CHANGE_FIRMWARE }, { "replica", CHANGE_REPLICA }, { "after", CHANGE_ORDER },
+	{ "check", CHANGE_CHECK }, { "live", CHANGE_LIVE }, { "priority", CHANGE_PRIORITY },
+	{ "apart", CHANGE_APART }, { "home", CHANGE_HOME }, { "zone", CHANGE_ZONE },
+	{ "hosts", CHANGE_HOSTS } };
 
 static const struct param rows[] = {
 	PLAN_OPTIONS,
@@ -82,78 +99,97 @@ static enum exit_code parse_nic(const char *word, const char *text, struct chang
 		"'%s' has neither + nor -", word);
 }
 
-static enum exit_code parse_pin(const char *word, const char *text, struct change_request *ret)
+static enum exit_code parse_switch(const char *word, const char *text, struct change_request *ret)
 {
 	bool is_wanted;
 
 	if (value_bool(text, &is_wanted) < 0)
-		return cli_error(0, "pin=on or pin=off", "'%s' is not a valid change", word);
-	ret->kind = CHANGE_PIN;
+		return cli_error(0, arena_printf("%s=on or %s=off", ret->disk, ret->disk),
+			"'%s' is not a valid change", word);
 	ret->amount = is_wanted;
 	return EXIT_OK;
 }
 
-static enum exit_code parse_check(const char *text, struct change_request *ret)
+/* Parses a setting that the value "-" removes. */
+static enum exit_code parse_setting(const char *word, const char *text, struct change_request *ret)
 {
-	ret->kind = CHANGE_CHECK;
-	if (strcasecmp(text, "none") == 0 || strcmp(text, "-") == 0)
+	if (strcmp(text, "-") == 0 ||
+		(ret->kind == CHANGE_CHECK && strcasecmp(text, "none") == 0)) {
+		ret->argument = NULL;
 		return EXIT_OK;
-	ret->argument = text;
-	return protection_check_url("check=", text);
+	}
+	if (ret->kind == CHANGE_CHECK)
+		return protection_check_url("check=", text);
+	if (ret->kind == CHANGE_PRIORITY)
+		return placement_parse_priority("priority", &ret->argument);
+	if (ret->kind == CHANGE_APART)
+		return placement_check_group("apart=", text);
+	if (ret->kind == CHANGE_CD && (*text != '/' || value_text(text) < 0))
+		return cli_error(0, "give an absolute path, or - to eject the CD",
+			"'%s' is not a valid change", word);
+	return EXIT_OK;
+}
+
+static enum exit_code parse_value(const char *word, const char *value, struct change_request *ret)
+{
+	switch (ret->kind) {
+	case CHANGE_DISK_SIZE:
+	case CHANGE_MEMORY:
+	case CHANGE_ADD_DISK:
+		return parse_size(word, value, ret);
+	case CHANGE_CPUS:
+		return parse_vcpus(word, value, ret);
+	case CHANGE_ADD_NIC:
+		return parse_nic(word, value, ret);
+	case CHANGE_PIN:
+	case CHANGE_LIVE:
+		return parse_switch(word, value, ret);
+	case CHANGE_FIRMWARE:
+		return strcasecmp(value, "replicated") == 0
+			       ? EXIT_OK
+			       : cli_error(0, "firmware=replicated is the only one",
+					 "'%s' is not a valid change", word);
+	case CHANGE_CPU_MODEL:
+		return isdigit((unsigned char)*value) ? cli_error(0, "vcpus=2 sets their number",
+								"'%s' names no CPU model", word)
+						      : EXIT_OK;
+	case CHANGE_ORDER:
+	case CHANGE_REPLICA:
+		return EXIT_OK;
+	default:
+		return parse_setting(word, value, ret);
+	}
 }
 
 enum exit_code change_parse(const char *word, struct change_request *ret)
 {
 	size_t length = strcspn(word, "=@");
-	const char *value = word + length + 1;
+	const char *value = word + length + 1, *names = "";
 
-	*ret = (struct change_request){ .word = word, .kind = CHANGE_DISK_SIZE };
+	*ret = (struct change_request){ .word = word, .kind = CHANGE_DISK_SIZE, .argument = value };
 	if (!length || length >= sizeof(ret->disk) || !word[length] || !*value)
 		return cli_error(0, EXAMPLES, "'%s' is not a valid change", word);
 	snprintf(ret->disk, sizeof(ret->disk), "%.*s", (int)length, word);
 	if (word[length] == '@') {
 		ret->kind = CHANGE_MOVE;
-		ret->argument = value;
 		return EXIT_OK;
 	}
-	if (strcasecmp(ret->disk, "net") == 0)
-		return parse_nic(word, value, ret);
-	if (strcasecmp(ret->disk, "pin") == 0)
-		return parse_pin(word, value, ret);
-	if (strcasecmp(ret->disk, "check") == 0)
-		return parse_check(value, ret);
-	if (strcasecmp(ret->disk, "after") == 0 || strcasecmp(ret->disk, "replica") == 0) {
-		ret->kind = strcasecmp(ret->disk, "after") == 0 ? CHANGE_ORDER : CHANGE_REPLICA;
-		ret->argument = value;
-		return EXIT_OK;
+	for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
+		if (strcasecmp(ret->disk, keys[i].name) == 0)
+			ret->kind = keys[i].kind;
+		names = arena_printf("%s%s, ", names, keys[i].name);
 	}
-	if (strcasecmp(ret->disk, "firmware") == 0) {
-		ret->kind = CHANGE_FIRMWARE;
-		return strcasecmp(value, "replicated") == 0
-			       ? EXIT_OK
-			       : cli_error(0, "firmware=replicated is the only one",
-					 "'%s' is not a valid change", word);
-	}
-	if (strcasecmp(ret->disk, "cpu") == 0) {
-		ret->kind = CHANGE_CPU_MODEL;
-		ret->argument = value;
-		return isdigit((unsigned char)*value) ? cli_error(0, "vcpus=2 sets their number",
-								"'%s' names no CPU model", word)
-						      : EXIT_OK;
-	}
-	if (strcasecmp(ret->disk, "vcpus") == 0 || strcasecmp(ret->disk, "cpus") == 0) {
-		ret->kind = CHANGE_CPUS;
-		return parse_vcpus(word, value, ret);
-	}
-	if (strcasecmp(ret->disk, "memory") == 0)
-		ret->kind = CHANGE_MEMORY;
-	if (strcasecmp(ret->disk, "disk") == 0)
-		ret->kind = CHANGE_ADD_DISK;
-	if (strcmp(value, "-") == 0 && ret->kind == CHANGE_DISK_SIZE) {
+	if (ret->kind == CHANGE_DISK_SIZE &&
+		fnmatch("?(ioemu:)@(f|h|s|v|xv|ub)d?*", ret->disk, FNM_EXTMATCH) != 0)
+		return cli_error(0,
+			arena_printf(
+				"the keys of a VM are %saddress, and a disk such as vda", names),
+			"'%s' has an unknown key", word);
+	if (ret->kind == CHANGE_DISK_SIZE && strcmp(value, "-") == 0) {
 		ret->kind = CHANGE_REMOVE_DISK;
 		return EXIT_OK;
 	}
-	return parse_size(word, value, ret);
+	return parse_value(word, value, ret);
 }
 
 static enum exit_code change_cpu_model(struct change *change, const char *model)
@@ -172,6 +208,12 @@ static enum exit_code change_cpu_model(struct change *change, const char *model)
 	return code;
 }
 
+static bool changes_storage(enum change_kind kind)
+{
+	return kind == CHANGE_DISK_SIZE || kind == CHANGE_ADD_DISK || kind == CHANGE_REMOVE_DISK ||
+	       kind == CHANGE_MOVE || kind == CHANGE_FIRMWARE;
+}
+
 enum exit_code change_plan(struct change *change, const struct change_request *request)
 {
 	const struct guest *guest = &change->guest;
@@ -182,7 +224,14 @@ enum exit_code change_plan(struct change *change, const struct change_request *r
 			hypervisor_require(guest, FEATURE_FIRMWARE_STATE, request->word) !=
 				EXIT_OK))
 		return EXIT_REFUSED;
+	if (guest->missing && guest->mirrors && changes_storage(request->kind))
+		return cli_error(0,
+			"try again when it is back, or after relevo leave if it is gone for good",
+			"'%s' is missing, and '%s' needs both DRBD replicas", guest->missing,
+			request->word);
 	switch (request->kind) {
+	case CHANGE_CD:
+		return change_cd(change, request);
 	case CHANGE_DISK_SIZE:
 		return change_disk_size(change, request);
 	case CHANGE_MOVE:
@@ -231,9 +280,10 @@ static enum exit_code check_guest(const struct guest *guest)
 
 /*
  * Puts the early steps first, then the new definition, then the other steps. In this order, a
- * repeated command can tell that an earlier run was interrupted.
+ * repeated command can tell that an earlier run was interrupted. Absent hosts are banned before
+ * the definition changes.
  */
-static void order_steps(struct change *change)
+static enum exit_code order_steps(struct change *change)
 {
 	struct plan *plan = &change->plan;
 	struct plan_step *rest = plan->steps;
@@ -243,6 +293,10 @@ static void order_steps(struct change *change)
 	change->early.steps = NULL;
 	for (const struct plan_lock *lock = change->early.locks; lock; lock = lock->next)
 		plan_add_lock(plan, lock->name, lock->what, lock->hosts);
+	/* An interrupted run may have written the definition on all hosts but the absent ones. */
+	if ((change->definition || plan->operation->is_resumed) &&
+		absent_hosts_plan_ban(plan, &change->guest) != EXIT_OK)
+		return EXIT_REFUSED;
 	if (change->definition)
 		change->differing = guest_plan_rewrite(plan, &change->guest, change->definition);
 	if (!plan->end)
@@ -250,6 +304,7 @@ static void order_steps(struct change *change)
 	*plan->end = rest;
 	while (*plan->end)
 		plan->end = &(*plan->end)->next;
+	return EXIT_OK;
 }
 
 static void describe_guest(const struct guest *guest)
@@ -313,27 +368,40 @@ static enum exit_code plan_request(
 	return code;
 }
 
-/* Irreversible changes are planned last, but described in the order of the command line. */
+/* The requests are planned in these passes, but described in the order of the command line. */
+enum pass { PASS_REVERSIBLE, PASS_PLACEMENT, PASS_IRREVERSIBLE };
+
+static enum pass find_pass(const struct change_request *request)
+{
+	if (request->kind == CHANGE_DISK_SIZE || request->kind == CHANGE_MOVE)
+		return PASS_IRREVERSIBLE;
+	return change_is_placement(request) ? PASS_PLACEMENT : PASS_REVERSIBLE;
+}
+
 static enum exit_code plan_requests(
 	struct change *change, const struct change_request requests[], int count, char *summaries[])
 {
 	enum exit_code code = check_guest(&change->guest);
 
-	for (int irreversible = 0; irreversible < 2; irreversible++) {
+	if (code == EXIT_OK)
+		code = absent_hosts_check(&change->plan, &change->guest);
+	for (enum pass pass = PASS_REVERSIBLE; pass <= PASS_IRREVERSIBLE; pass++) {
 		for (int i = 0; i < count && code == EXIT_OK; i++) {
 			size_t size;
 
-			if ((requests[i].kind == CHANGE_DISK_SIZE ||
-				    requests[i].kind == CHANGE_MOVE) != irreversible)
+			if (find_pass(&requests[i]) != pass)
 				continue;
 			change->summary = open_memstream(&summaries[i], &size);
 			if (!change->summary)
 				abort();
-			code = plan_request(change, requests, i);
+			code = pass == PASS_PLACEMENT ? change_placement(change, requests, count)
+						      : plan_request(change, requests, i);
 			fclose(change->summary);
+			if (pass == PASS_PLACEMENT) /* that was all of them */
+				break;
 		}
-		if (!irreversible && code == EXIT_OK)
-			order_steps(change);
+		if (pass == PASS_REVERSIBLE && code == EXIT_OK)
+			code = order_steps(change);
 	}
 	return code;
 }
@@ -350,7 +418,7 @@ static enum exit_code execute_plan(struct change *change, char *const summaries[
 	if (!plan_options.print) {
 		describe_guest(&change->guest);
 		for (int i = 0; i < count; i++)
-			fputs(summaries[i], stdout);
+			fputs(summaries[i] ? summaries[i] : "", stdout);
 	}
 	guest_warn_of_differing(&change->guest, &change->differing);
 	if (!change->plan.steps)
@@ -382,7 +450,8 @@ static enum exit_code change_guest(char *const operands[])
 	}
 	if (code != EXIT_OK)
 		return code;
-	code = guest_read(&change.guest, operands[0]);
+	code = requests[0].kind == CHANGE_REPLICA ? guest_read(&change.guest, operands[0])
+						  : guest_read_online(&change.guest, operands[0]);
 	if (code == EXIT_OK && requests[0].kind != CHANGE_REPLICA)
 		code = drbd_check_not_moving(&change.guest);
 	change.plan = (struct plan){
@@ -451,6 +520,16 @@ static const struct argument_help argument_help[] = {
 		"Start the VM after these services whenever they start together. after=- removes the order." },
 	{ "check=URL",
 		"Restart the VM if this service in it has answered, and then fails for 3 minutes: http://ADDRESS[:PORT][/PATH] or tcp://ADDRESS:PORT. check=none removes the check." },
+	{ "iso=FILE", "Insert an ISO image into the first CD drive. iso=- ejects it." },
+	{ "cdrom=FILE", "The same for the last CD drive, if there are several." },
+	{ "live=on|off", "Allow or forbid live migration." },
+	{ "priority=NUMBER",
+		"As for relevo add. For this and the next four, the value - removes the setting." },
+	{ "apart=GROUP", "Keep the VM apart from the others of this group." },
+	{ "home=HOST", "Set the preferred host." },
+	{ "zone=NAME", "Run the VM only on hosts of this zone." },
+	{ "hosts=HOST,...",
+		"Set the hosts of a VM on shared storage. With hosts=- they are all hosts of its zone." },
 	{ "address=ADDRESS",
 		"Tell the balancers of relevo serve the VM's address. With address=- they look up its name." },
 	{ "OPTION=SETTING",
@@ -463,7 +542,7 @@ const struct subcommand change_subcommand = {
 	.operands = "GUEST CHANGE ...",
 	.least = 2,
 	.most = 1 + REQUESTS_MAX,
-	.summary = "Change a VM's disks, memory, CPUs and network cards, or a service",
+	.summary = "Change a VM's disks, memory, CPUs, devices and placement, or a service",
 	.text = "Applies each CHANGE, and updates the VM's definition on all nodes. It first "
 		"shows whether a change takes effect at once or at the VM's next start, and "
 		"asks for confirmation. After an interruption, run the same command again to "

@@ -25,13 +25,21 @@ enum change_kind {
 	CHANGE_REPLICA,     /* replica=c */
 	CHANGE_PIN,         /* pin=on */
 	CHANGE_CHECK,       /* check=http://192.0.2.155/ */
+	CHANGE_CD,          /* cdrom=/srv/iso/tools.iso, iso=- */
+	/* The kinds from here to CHANGE_HOSTS are planned together, by change_placement(). */
+	CHANGE_LIVE,     /* live=off */
+	CHANGE_PRIORITY, /* priority=5 */
+	CHANGE_APART,    /* apart=dns */
+	CHANGE_HOME,     /* home=b */
+	CHANGE_ZONE,     /* zone=dmz */
+	CHANGE_HOSTS,    /* hosts=a,b */
 };
 
 struct change_request {
 	const char *word; /* as on the command line */
 	enum change_kind kind;
 	char disk[32];
-	const char *argument; /* a bridge, MAC address, group, CPU model, host or URL; services */
+	const char *argument; /* the value as text; NULL if it removes a setting */
 	long long amount;     /* bytes, or vCPUs */
 	bool relative;        /* `amount` is added to the present size */
 };

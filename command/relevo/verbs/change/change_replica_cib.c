@@ -170,7 +170,10 @@ static const char *select_other_hosts(const struct replica_move *move)
 					       "expression[@value!='%s']",
 					  resources.word[i], move->guest.hosts[MOVE_KEPT]));
 	xml_each (location, get_constraints(move->guest.cib), "rsc_location")
-		if (is_old_ban(location, &resources))
+		if (is_old_ban(location, &resources) ||
+			(move->phase == MOVE_BEGINS && constraints_is_unprepared(location) &&
+				xml_is(location, "rsc", move->guest.id) &&
+				xml_is(location, "node", move->guest.hosts[MOVE_OLD])))
 			words_add(&paths,
 				arena_printf("//rsc_location[@id='%s']", xml_get(location, "id")));
 	return words_join(&paths, "|");
