@@ -440,7 +440,9 @@ allow_list() { # HOST...
 	sed -i "s|<node id='1'[^>]*/|<node id='1' uname='kvm-01'><instance_attributes id='n'><nvpair id='z' name='zone' value='lan'/></instance_attributes></node|" cib.xml
 	refused "no zone 'lna' (it has lan)" add db --image=system.qcow2 --zone=lna
 	sed -i "s/\(id='2' uname='kvm-02'\) in_ccm[^>]*\//\1 in_ccm='false' crmd='offline' join='down' expected='down'\//" cib.xml
-	refused 'relevo leave kvm-02' change shop memory=64M
+	refused 'relevo leave kvm-02' snapshot shop
+	plan change shop memory=64M
+	has "$(<said)" 'relevo join kvm-02'
 }
 
 @test "change and remove name a host that they take for a quorum node" {
