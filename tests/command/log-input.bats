@@ -120,8 +120,41 @@ tells() { # the events on standard input
 	touch b/ahead
 	run -1 relevo log
 	[[ $output == *"the clock of 'b' is at least 3"*" s ahead"* && $output == *"the log of 'c' is missing: "*"cannot read"* ]]
-	for argument in nothing --since=12 --since=tomorrow --since=soon; do
-		run -2 relevo log $argument
+	for argument in nothing --since=12 --since={tomorrow,soon,7y,7Z,1.5h,1d2x,+1h,'yesterday 7h','2025-01-31 22:00 -1 hour'}; do
+		run -2 relevo log "$argument"
 		[ ${#lines[@]} = 1 ]
 	done
+}
+
+begins_at() { # TIME
+	relevo log --since="$1" --json | grep -o '"since":[0-9]*' | tr -dc 0-9
+}
+
+@test "--since ignores case, adds up units, and begins a day at midnight" {
+	export TZ=Asia/Tokyo
+	for pair in 7D=604800 24H=86400 '2 days=172800' 1h30m=5400 -1h=3600 '1 Week 08min ago=605280' 0s=0; do
+		earliest=$(($(date +%s) - ${pair#*=}))
+		came=$(begins_at "${pair%=*}")
+		((earliest <= came && came <= $(date +%s) - ${pair#*=})) || fail "$pair: $came"
+	done
+	for word in today Yesterday; do
+		midnight=$(date -d "$word 00:00" +%s)
+		came=$(begins_at $word)
+		((came == midnight || came == $(date -d "$word 00:00" +%s))) || fail "$word: $came"
+	done
+	for time in 2025-01-31T13:00:00Z '2025-01-31 14:00 +01:00' '2025-01-31 13:00 UTC' '2025-01-31 10 p.m.' @1738328400; do
+		[ "$(begins_at "$time")" = 1738328400 ] || fail "$time"
+	done
+}
+
+@test "of more events than fit a reply the newest are shown, and 40,000 commands take no more than seconds" {
+	awk -v begin="$BEGIN" 'BEGIN { for (i = 1; i <= 60000; i++)
+		printf "%.3f b relevo[%d]: user anna runs: relevo stop vm%d %0190d\n", begin + i / 50, i, i, 0 }' >b/journal.txt
+	logs a 1 controld 'Result of start operation for early on a: ok | rc=0'
+	logs b 2000 controld 'Result of start operation for late on b: ok | rc=0'
+	(ulimit -t 8 && relevo log >events 2>said)
+	grep -q 'too many events, so the older ones, before .*, are left out' said
+	(($(wc -l <events) > 40000))
+	[[ $(tail -n 2 events) == *"stop vm60000 "*"late started on b" ]]
+	run -1 grep -e early -e 'vm1 ' events
 }

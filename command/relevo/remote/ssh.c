@@ -17,8 +17,6 @@
 #include "remote/script_library.h"
 #include "remote/shell.h"
 
-#define REPLY_MAX (16 << 20)
-
 /* The exit code of ssh itself. */
 #define SSH_FAILED 255
 
@@ -73,7 +71,7 @@ static void receive_output(void *data, const char *bytes, size_t size)
 			*bytes == marker[job->matched] ? job->matched + 1 : *bytes == *marker;
 	if (size && job->call->take)
 		job->call->take(job->call->data, bytes, size);
-	else if (ftell(job->reply) <= REPLY_MAX)
+	else if (ftell(job->reply) <= SSH_REPLY_MAX)
 		fwrite(bytes, 1, size, job->reply);
 }
 
@@ -129,7 +127,7 @@ static int run_shell(struct job *job)
 	r = child_run(&child, job->deadline);
 	if (r < 0)
 		return r;
-	if (ftell(job->reply) > REPLY_MAX)
+	if (ftell(job->reply) > SSH_REPLY_MAX)
 		return -EFBIG;
 	explain_exit(job, &child);
 	return 0;

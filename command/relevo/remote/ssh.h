@@ -8,6 +8,8 @@
 
 #define PLAN_HOSTS CLUSTER_HOSTS_MAX /* the size of a table with a row for each host */
 
+#define SSH_REPLY_MAX (16 << 20) /* bytes of a reply that is collected */
+
 struct host_call {
 	const char *host; /* its name in the cluster, by which ssh finds it */
 	struct commands commands;

@@ -30,6 +30,9 @@
 
 #define READ_MS 60000 /* in addition to --timeout, for large logs */
 
+/* The bytes of the newest lines that are read from all hosts. Their records need about 250 MB. */
+#define READ_MAX (32 << 20)
+
 static struct {
 	const char *since;
 	bool json;
@@ -42,7 +45,7 @@ static const struct param rows[] = {
 		.str = &options.since,
 		.fallback = "24h",
 		.summary =
-			"Begin this long ago, such as 90m, 12h or 7d, or at a time that date(1) understands, such as yesterday or '2027-01-31 22:00'.",
+			"Begin this long ago, such as 90m, 1h30m or 7d, at the midnight that begins today or yesterday, or at a time that date(1) understands, such as '2027-01-31 22:00'.",
 	},
 	{
 		.name = "json",
@@ -57,6 +60,7 @@ struct history {
 	const char *self;
 	const xmlNode *cib; /* NULL if Pacemaker does not answer */
 	long long since;    /* as time(2) */
+	bool is_cut;        /* `since` is later than the user has asked */
 	const char *typed;  /* the operand, before a VM's file name is replaced by its id */
 	struct words names; /* the operand, and what belongs to it */
 	struct log_record *records;
@@ -66,22 +70,9 @@ struct history {
 
 static enum exit_code parse_since(struct history *history)
 {
-	static const char units[] = "smhdw";
-	static const long seconds[] = { 1, 60, 3600, 86400, 604800 };
-	size_t digits = strspn(options.since, "0123456789");
-	const char *unit = options.since + digits + (options.since[digits] == ' ');
-	auto_free char *date = NULL;
+	auto_free char *date = host_run(history->self, history->self,
+		shell_command("relevo_parse_time %s", options.since), cli_options.timeout, NULL);
 
-	if (digits && digits < 7 && *unit && strchr(units, *unit) &&
-		(!unit[1] || strcmp(unit, "min") == 0)) {
-		history->since = time(NULL) - strtoll(options.since, NULL, 10) *
-						      seconds[strchr(units, *unit) - units];
-		return EXIT_OK;
-	}
-	if (options.since[digits]) /* date would take a bare number as an hour */
-		date = host_run(history->self, history->self,
-			shell_command("date --date=%s +%s", options.since, "%s"),
-			cli_options.timeout, NULL);
 	history->since = date ? strtoll(date, NULL, 10) : 0;
 	if (date && history->since <= time(NULL))
 		return EXIT_OK;
@@ -89,11 +80,18 @@ static enum exit_code parse_since(struct history *history)
 		"--since=%s is not a time in the past", options.since);
 }
 
-static void add_records(struct history *history, const char *host, char *reply)
+/* A reply of `most` bytes has lost its oldest lines, and begins within a line. */
+static void add_records(struct history *history, const char *host, char *reply, size_t most)
 {
 	size_t size;
 	char *rest = (char *)reply_part(reply, "lines", &size), *line;
+	long long begins =
+		size == most && strsep(&rest, "\n") && rest ? strtoll(rest, NULL, 10) : 0;
 
+	if (begins > history->since) {
+		history->since = begins;
+		history->is_cut = true;
+	}
 	while (size && (line = strsep(&rest, "\n"))) {
 		struct log_record record;
 
@@ -145,6 +143,7 @@ static void read_hosts(struct history *history)
 	int count = history->cib ? cib_count_nodes(history->cib) : 1, number = 0;
 	struct host_call *calls = arena_alloc((size_t)count * sizeof(*calls));
 	long long began = time(NULL);
+	int most = count > 2 ? READ_MAX / count : SSH_REPLY_MAX - 4096;
 
 	if (history->cib)
 		cib_each_node (node, history->cib)
@@ -154,13 +153,13 @@ static void read_hosts(struct history *history)
 	if (history->cib)
 		find_second_link(history);
 	for (int i = 0; i < count; i++)
-		calls[i].commands =
-			shell_command("relevo_print_history %lld", history->since - LEAD_SECONDS);
+		calls[i].commands = shell_command(
+			"relevo_print_history %lld %d", history->since - LEAD_SECONDS, most);
 	host_call_all(history->self, calls, count, &deadline);
 	for (int i = 0; i < count; i++) {
 		if (calls[i].status == 0) {
 			check_clock(history, &calls[i], began);
-			add_records(history, calls[i].host, calls[i].text);
+			add_records(history, calls[i].host, calls[i].text, (size_t)most);
 		} else {
 			words_add(&history->silent, calls[i].host);
 			words_add(&history->warnings, arena_printf("the log of '%s' is missing: %s",
@@ -334,6 +333,11 @@ static enum exit_code print_history(struct history *history, const char *name)
 	struct log_event *events;
 
 	read_hosts(history);
+	if (history->is_cut)
+		words_add(&history->warnings,
+			arena_printf(
+				"there are too many events, so the older ones, before %s, are left out (the nodes' logs have them)",
+				format_time(history->since * 1000)));
 	/* A service may be called like a node without its domain. */
 	if (node && (cib_knows_node(history->cib, name) || !is_known(history, name)))
 		name = node;

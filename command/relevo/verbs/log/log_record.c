@@ -29,15 +29,12 @@ static void copy_text(struct log_record *record, const char *text)
 
 static long long parse_time(const char *line)
 {
-	char date[11], time[24], zone[8], text[48], *end;
+	char *end;
 	double seconds = strtod(line, &end);
 
 	if (isdigit((unsigned char)*line) && seconds > 0 && seconds < SECONDS_MAX && *end == ' ')
 		return (long long)(seconds * 1000 + 0.5);
-	if (sscanf(line, "%10[0-9-]T%23[0-9:.]%7[0-9:+Z-]", date, time, zone) != 3)
-		return 0;
-	snprintf(text, sizeof(text), "%s %s%s%s", date, time, *zone == 'Z' ? "" : " ", zone);
-	return pacemaker_time(text) * 1000;
+	return 0;
 }
 
 static bool parse_result(const char *message, struct log_record *record)

@@ -34,9 +34,7 @@ struct log_record {
 	char node[256], resource[256], word[64], text[512];
 };
 
-/*
- * The line begins with its time, in seconds since 1970 or as in RFC 3339. False if it records
- * nothing of the above.
+/* The line begins with its time, in seconds since 1970. False if it records nothing of the above.
  */
 bool log_record_parse(const char *line, const char *host, struct log_record *ret);
 

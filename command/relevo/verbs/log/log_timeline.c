@@ -5,6 +5,7 @@
  */
 #include "verbs/log/log_timeline.h"
 
+#include "base/key_table.h"
 #include "cli/common.h"
 #include "cli/format.h"
 #include "drbd/replica_codes.h"
@@ -18,9 +19,9 @@
 /* A failure is recovered from within this many ms, or not at all. */
 #define RECOVERY_MS 900000
 
-/* What is known of a node, a resource, a DRBD resource, a host's fault or a process. */
+/* What is known of a node, a resource, a DRBD resource, a host's fault, a process or a message. */
 struct tracked {
-	char type; /* 'n', 'r', 'd', 'h' or 'p' */
+	char type; /* 'n', 'r', 'd', 'h', 'p' or 'm' */
 	const char *name;
 	long long lost;     /* node: since when; resource: when its node was lost */
 	long long returned; /* node: when it was last back */
@@ -30,29 +31,38 @@ struct tracked {
 	bool leaves, lacks_quorum;        /* node: it is shutting down; it has lost quorum */
 	struct words degraded;            /* DRBD resource: the nodes that report a problem */
 	const char *condition;            /* DRBD resource: the last that was reported, or NULL */
-	const struct log_record *command; /* process, fault: its last record */
+	const struct log_record *command; /* process, fault, message: its last record */
+	const struct log_record *echo;    /* message: the last record of another host than that */
 	struct log_event *event;          /* process: of that command, until it has ended */
-	struct tracked *next;
+	struct tracked *next;             /* DRBD resource */
 };
 
 struct timeline {
 	const xmlNode *cib;
 	const struct log_record *first, *end;
-	struct tracked *tracked;
+	struct tracked **tracked, *drbd_resources;
+	int count;
+	struct key_table *by_name;
 	struct log_event *events, **last;
 };
 
 static struct tracked *track(struct timeline *timeline, char type, const char *name)
 {
-	struct tracked *one = timeline->tracked;
+	struct tracked *one;
 
-	while (one && (one->type != type || strcmp(one->name, name) != 0))
-		one = one->next;
-	if (one)
-		return one;
+	key_table_each (i, timeline->by_name, name, timeline->count) {
+		one = timeline->tracked[i];
+		if (one->type == type && strcmp(one->name, name) == 0)
+			return one;
+	}
 	one = arena_alloc(sizeof(*one));
-	*one = (struct tracked){ .type = type, .name = name, .next = timeline->tracked };
-	return timeline->tracked = one;
+	*one = (struct tracked){ .type = type, .name = name, .next = timeline->drbd_resources };
+	if (type == 'd')
+		timeline->drbd_resources = one;
+	key_table_add(timeline->by_name, name, timeline->count);
+	timeline->tracked =
+		arena_grow(timeline->tracked, timeline->count, sizeof(struct tracked *));
+	return timeline->tracked[timeline->count++] = one;
 }
 
 __attribute__((format(printf, 5, 6))) static struct log_event *add_event(struct timeline *timeline,
@@ -97,16 +107,16 @@ static bool is_beside(
 }
 
 /* True if another host has just logged the same. */
-static bool is_repeated(const struct timeline *timeline, const struct log_record *record)
+static bool is_repeated(struct timeline *timeline, const struct log_record *record)
 {
-	for (const struct log_record *at = record;
-		at-- > timeline->first && record->ms - at->ms < SAME_MS;)
-		if (at->kind == record->kind && at->host != record->host &&
-			strcmp(at->node, record->node) == 0 &&
-			strcmp(at->resource, record->resource) == 0 &&
-			strcmp(at->text, record->text) == 0)
-			return true;
-	return false;
+	struct tracked *message = track(timeline, 'm',
+		arena_printf(
+			"%d %s %s %s", record->kind, record->node, record->resource, record->text));
+
+	if (message->command && message->command->host != record->host)
+		message->echo = message->command;
+	message->command = record;
+	return message->echo && record->ms - message->echo->ms < SAME_MS;
 }
 
 static void remove_word(struct words *list, const char *word)
@@ -129,7 +139,7 @@ static void follow_loss(struct timeline *timeline, const struct log_record *reco
 		add_event(timeline, record, "node-left", "", "was shut down");
 	else
 		add_event(timeline, record, "node-lost", "", "is lost");
-	for (struct tracked *one = timeline->tracked; one; one = one->next)
+	for (struct tracked *one = timeline->drbd_resources; one; one = one->next)
 		remove_word(&one->degraded, record->node); /* Pacemaker drops its attributes */
 }
 
@@ -431,11 +441,13 @@ struct log_event *log_timeline_build(struct log_record records[], int count, con
 	if (!count)
 		return NULL;
 	timeline.end = records + count;
+	timeline.by_name = key_table_new(count);
 	timeline.last = &timeline.events;
 	for (int i = 0; i < count; i++)
 		records[i].number = i;
 	qsort(records, (size_t)count, sizeof(*records), compare_records);
 	for (int i = 0; i < count; i++)
 		follow(&timeline, &records[i]);
+	key_table_free(timeline.by_name);
 	return timeline.events;
 }
