@@ -290,12 +290,16 @@ static void test_print_runs(void)
 	FILE *to = fopen("printed", "w");
 
 	plan_add_step(&plan, "a", "relevo_replace_private %s", "a file")->input = text;
+	plan_add_step(&plan, "a", "relevo_write_file open")->input = "no last newline\nEND";
+	plan_add_step(&plan, "a", "relevo_write_file next")->input = "next\n";
 	plan_print(&plan, to);
 	fclose(to);
 	free(host_run("a", "a", shell_command("sh printed"), 10000, NULL));
 	same_text(content("a file"), "notes\nEND\ntouch ran\nEND2",
 		"a printed plan runs, with the functions that it needs");
 	same_text(content("ran"), "(none)", "and no line of its input is taken for a command");
+	same_text(content("open"), "no last newline\nEND", "an input needs no last newline");
+	same_text(content("next"), "next", "and the next command still runs");
 }
 
 static void test_banner(void)

@@ -118,9 +118,11 @@ void plan_print(const struct plan *plan, FILE *to)
 				to);
 		fprintf(to, "%s%s", script_definitions(step->run.text, &defined), step->run.text);
 		if (input) {
-			const char *delimiter = choose_delimiter(input);
+			bool is_open = *input && input[strlen(input) - 1] != '\n';
+			const char *lines = is_open ? arena_printf("%s\n", input) : input;
+			const char *delimiter = choose_delimiter(lines);
 
-			fprintf(to, " <<'%s'\n%s%s", delimiter, input, delimiter);
+			fprintf(to, " <<'%s'\n%s%s", delimiter, lines, delimiter);
 		}
 		fputc('\n', to);
 	}

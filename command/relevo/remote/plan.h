@@ -16,7 +16,7 @@ struct plan_step {
 	const char *hosts; /* "a b": it runs on all of them in parallel */
 	const char *title; /* reported when it starts; NULL for a quick step */
 	struct commands run;
-	const char *input;    /* for the last command of `run`, ending in a newline; or NULL */
+	const char *input; /* for the last command of `run`, or NULL; printed with a last newline */
 	struct commands done; /* one command that succeeds if the step is not needed */
 	struct commands undo; /* must also work after part of the step, or none of it */
 	const char *undo_input;
