@@ -4,6 +4,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "cli/arena.h"
 #include "cli/repeat_command.h"
@@ -52,6 +53,18 @@ static bool looks_like_option(const struct param *rows, const char *word)
 	return word[1] == '-';
 }
 
+/* Plans and stored settings need a path that is the same from any directory. */
+static char *make_absolute(char *path)
+{
+	const char *directory = *path && *path != '/' ? arena_own(getcwd(NULL, 0)) : NULL;
+
+	if (!directory)
+		return path;
+	while (strncmp(path, "./", 2) == 0)
+		path += 2;
+	return (char *)arena_printf("%s/%s", directory[1] ? directory : "", path);
+}
+
 /* A fencing_input.review function. */
 static const char *review_value(struct fencing_input *input, const struct param *row,
 	const char *earlier, char **value, bool is_next_word)
@@ -61,6 +74,8 @@ static const char *review_value(struct fencing_input *input, const struct param 
 	if (is_next_word && looks_like_option(input->rows, *value))
 		return arena_printf("option '--%s' needs a value, and '%.*s' is another option",
 			option_name(row), (int)strcspn(*value, "="), *value);
+	if (row->path)
+		*value = make_absolute(*value);
 	if (!earlier || !**value || strcmp(earlier, *value) == 0)
 		return NULL;
 	if (row->once)
