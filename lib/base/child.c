@@ -31,9 +31,10 @@ struct run {
 	char program[PATH_MAX];
 	pid_t pid;
 	struct pollfd polled[SLOTS];
-	char *output; /* the start of what it says goes here */
-	size_t most;  /* so many bytes of it */
-	size_t out;   /* so many it has said */
+	char *output;   /* the start of what it says goes here */
+	size_t most;    /* so many bytes of it */
+	size_t out;     /* so many it has said */
+	bool needs_all; /* output beyond `most` is an error */
 	size_t written, err;
 	char error[1024]; /* the end of what it said, `err` bytes */
 };
@@ -230,6 +231,8 @@ static int converse(struct run *run, const char *input, const struct deadline *d
 			take_rest(run);
 			return 0;
 		}
+		if (run->needs_all && run->out > run->most)
+			return -EFBIG;
 		if (run->polled[STOP].revents)
 			return -ECANCELED;
 	}
@@ -363,8 +366,10 @@ int child_capture(struct child *child, const struct deadline *deadline, size_t m
 {
 	auto_free char *text = malloc(most + 1); /* no memory is taken before it is used */
 	struct run run = run_into(text, most);
-	int r = text ? perform(&run, child, deadline) : -ENOMEM;
+	int r;
 
+	run.needs_all = true;
+	r = text ? perform(&run, child, deadline) : -ENOMEM;
 	if (r == 0 && run.out > most)
 		r = -EFBIG;
 	if (r < 0)

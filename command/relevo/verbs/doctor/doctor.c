@@ -351,8 +351,13 @@ static enum exit_code read_saved(const char *path, const struct deadline *deadli
 {
 	const char *text;
 	size_t size;
+	int r = doctor_read_file(path, deadline, CLUSTER_CIB_MAX, &text, &size);
 
-	if (doctor_read_file(path, deadline, CLUSTER_CIB_MAX, &text, &size) < 0)
+	if (r == -EFBIG)
+		return cli_error(0, "cibadmin --query prints one",
+			"'%s' has more than %d MiB, which is too large for a CIB", path,
+			CLUSTER_CIB_MAX >> 20);
+	if (r < 0)
 		return cli_error(0, NULL, "cannot read the configuration: %s", text);
 	*ret = xml_read(text, size);
 	if (*ret && wrap_configuration(*ret) &&
