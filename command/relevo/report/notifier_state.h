@@ -10,6 +10,8 @@
 
 #include "cluster/cluster_state.h"
 
+#define NOTIFY_CONFIG      "/etc/relevo/notify.json"
+#define NOTIFY_TIMER       "relevo-notify.timer"
 #define NOTIFIER_ATTRIBUTE "relevo-notify"
 #define NOTIFIER_READY     "1 ready"
 #define NOTIFIER_FAILING   "1 failing "
