@@ -49,11 +49,18 @@ static const struct option_group option_groups[] = {
 };
 
 /* These can cost data, and suit one VM but not another. They are taken only from a named model. */
-static const struct option_group risky_groups[] = {
-	{ "net",
-		"on-congestion congestion-fill congestion-extents after-sb-0pri after-sb-1pri after-sb-2pri",
-		NULL },
-	{ "disk", "disk-barrier disk-flushes disk-drain md-flushes", NULL },
+const struct drbd_risky_option drbd_risky_options[] = {
+	{ "net", "on-congestion", "block" },
+	{ "net", "congestion-fill", NULL },
+	{ "net", "congestion-extents", NULL },
+	{ "net", "after-sb-0pri", "disconnect discard-zero-changes" },
+	{ "net", "after-sb-1pri", "disconnect consensus" },
+	{ "net", "after-sb-2pri", "disconnect" },
+	{ "disk", "disk-barrier", NULL },
+	{ "disk", "disk-flushes", "yes" },
+	{ "disk", "disk-drain", "yes" },
+	{ "disk", "md-flushes", "yes" },
+	{ 0 },
 };
 
 static const struct option_group error_options_9[] = {
@@ -180,9 +187,10 @@ static void write_section(FILE *to, const char *section, const struct new_drbd *
 	for (size_t i = 0; i < ARRAY_SIZE(option_groups); i++)
 		if (strcmp(option_groups[i].section, section) == 0)
 			write_group(list, &option_groups[i], mirror->model, common);
-	for (size_t i = 0; mirror->like && i < ARRAY_SIZE(risky_groups); i++)
-		if (strcmp(risky_groups[i].section, section) == 0)
-			write_group(list, &risky_groups[i], mirror->model, common);
+	for (const struct drbd_risky_option *risky = drbd_risky_options; risky->name; risky++)
+		if (mirror->like && strcmp(risky->section, section) == 0)
+			write_group(list, &(struct option_group){ section, risky->name, NULL },
+				mirror->model, common);
 	fclose(list);
 	if (size)
 		fprintf(to, "\t%s {\n%s\t}\n", section, options);

@@ -20,6 +20,12 @@
 /* DRBD 8.4 requests at most half of these pages ten times a second, which must allow c-max-rate. */
 #define DRBD_BUFFER_OPTIONS "max-buffers 32000;"
 
+/* Options that can cost data. The list ends with an empty entry. */
+extern const struct drbd_risky_option {
+	const char *section, *name;
+	const char *safe; /* its harmless values; NULL: all, by themselves */
+} drbd_risky_options[];
+
 /* The text, in the arena. relevo_drbd_write_file replaces its placeholder for the secret. */
 const char *drbd_template_write(const struct guest *guest, const struct new_drbd *mirror);
 
