@@ -207,3 +207,11 @@ relevo_qdevice_get_certificate() (
 	scp -q "$remote/cluster-$2.crt" $own/
 	corosync-qdevice-net-certutil -M -c "$own/cluster-$2.crt"
 )
+
+# FILE TIMER: a failed test is no reason to keep the host out of the cluster, or to leave its timer off,
+# because relevo status reports a failed delivery and the next node takes over.
+relevo_start_notifications() (
+	reason=$(relevo notify --test-file="$1" 2>&1 >/dev/null) ||
+		printf '%s\n' "$(uname -n) failed to send its test notification: ${reason#relevo: } (fix that, then run relevo notify --test)"
+	systemctl enable --quiet --now "$2"
+)

@@ -13,6 +13,7 @@
 #include "remote/reply.h"
 #include "remote/shell.h"
 #include "remote/watchdog_plan.h"
+#include "report/notifier_state.h"
 #include "verbs/join/join_context.h"
 #include "verbs/join/join_hosts.h"
 
@@ -179,4 +180,26 @@ void join_plan_health(struct join *join)
 			words_add(&hosts, host->name);
 	if (hosts.count)
 		plan_add_step(&join->plan, words_join(&hosts, " "), "relevo_enable_health_timer");
+}
+
+void join_plan_notifications(struct join *join)
+{
+	if (join->is_new_cluster || access(NOTIFY_CONFIG, F_OK) < 0)
+		return;
+	for (struct join_host *host = join->local + 1; host < join->host + join->count; host++) {
+		struct plan_step *step;
+
+		if (!host->is_node ||
+			!(host->is_new || host->is_named || host == join->quorum_host))
+			continue;
+		step = plan_add_step(&join->plan, join->self,
+			"relevo_copy_existing %s /etc/relevo " NOTIFY_CONFIG, host->name);
+		if (!host->is_new) /* a member's settings may be the newer ones */
+			step->done = shell_command("ssh -n %s test -s " NOTIFY_CONFIG, host->name);
+		step = plan_add_step(&join->plan, host->name,
+			"relevo_start_notifications " NOTIFY_CONFIG " " NOTIFY_TIMER);
+		step->title = arena_printf("setting up the notifications on %s", host->name);
+		step->done = shell_command("systemctl is-enabled --quiet " NOTIFY_TIMER);
+		step->shows_output = true;
+	}
 }

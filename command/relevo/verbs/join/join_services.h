@@ -11,4 +11,7 @@ void join_plan_services(struct join *join);
 /* Enables the health checks in a new cluster, or on the hosts that join one that has them. */
 void join_plan_health(struct join *join);
 
+/* Gives the joining hosts this host's notification settings, once they are members. */
+void join_plan_notifications(struct join *join);
+
 #endif

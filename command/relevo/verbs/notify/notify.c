@@ -27,7 +27,6 @@
 #include "verbs/notify/notify_webhook.h"
 #include "verbs/subcommands.h"
 
-#define TIMER "relevo-notify.timer"
 #define DRAFT NOTIFY_CONFIG ".new"
 
 static struct {
@@ -196,7 +195,7 @@ static void plan_setup(struct plan *plan, struct notify_config *config)
 	step->undo = shell_command("rm -f %s", DRAFT);
 	plan_test(plan, DRAFT);
 	step = plan_add_step(plan, plan->hosts, "mv %s %s", DRAFT, NOTIFY_CONFIG);
-	shell_add(&step->run, "systemctl enable --quiet --now %s", TIMER);
+	shell_add(&step->run, "systemctl enable --quiet --now %s", NOTIFY_TIMER);
 	step->no_rollback = true;
 	if (plan_options.print)
 		return;
@@ -206,8 +205,8 @@ static void plan_setup(struct plan *plan, struct notify_config *config)
 
 static void plan_removal(struct plan *plan)
 {
-	struct plan_step *step =
-		plan_add_step(plan, plan->hosts, "systemctl disable --quiet --now %s", TIMER);
+	struct plan_step *step = plan_add_step(
+		plan, plan->hosts, "systemctl disable --quiet --now %s", NOTIFY_TIMER);
 
 	shell_add(&step->run, "systemctl stop relevo-notify.service");
 	shell_add(&step->run, "rm -f %s", NOTIFY_CONFIG);

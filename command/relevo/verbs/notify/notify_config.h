@@ -5,9 +5,8 @@
 #define RELEVO_NOTIFY_CONFIG_H
 
 #include "cli/common.h"
+#include "report/notifier_state.h"
 #include "verbs/notify/notify_webhook.h"
-
-#define NOTIFY_CONFIG "/etc/relevo/notify.json"
 
 enum channel { CHANNEL_MAIL, CHANNEL_WEBHOOK, CHANNEL_SCRIPT, CHANNELS };
 
