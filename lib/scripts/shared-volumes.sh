@@ -72,6 +72,15 @@ renew_mappings() { # VOLUMES
 change_activation() { # y|n VOLUMES
 	# shellcheck disable=SC2046 # LVM's names have no spaces
 	run_lvm lvchange --activate "$1" $(printf '%s\n' "$2" | cut -d' ' -f1)
+	[ "$1" = y ] || return 0
+	# lvchange succeeds without activating a volume that volume_list omits.
+	mapped=$(dmsetup info --columns --noheadings -o uuid)
+	printf '%s\n' "$2" | while read -r volume _ id; do
+		case $mapped in
+		*"$id"*) ;;
+		*) fail "LVM has not activated '$volume' (add \"${volume%/*}\" to volume_list in lvm.conf)" ;;
+		esac
+	done
 }
 
 activate() { # activate|complete GROUP UUID RECORD

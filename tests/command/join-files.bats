@@ -67,3 +67,20 @@ call() { # FUNCTION ARGUMENT...
 	stand_in ssh 'exit 255'
 	run -255 call relevo_keep_differing_definitions other
 }
+
+# shellcheck disable=SC2016 # the stand-ins expand their own variables
+@test "a volume that volume_list omits is not written, and its group is of no use to a VM" {
+	on_host() { sh -ec "$(cat "$TESTS"/../command/relevo/remote/scripts/{step,lvm,shared_storage,needs}.sh); \"\$@\"" sh "$@"; }
+	stand_in lvchange :
+	stand_in lvs 'case $* in *lv_full_name*/dev/san/web) echo "  san,san/web,," ;; esac'
+	stand_in vgs 'case $* in *vg_uuid*) echo id ;; *vg_tags*) echo "  san$3" ;; esac'
+	export LVM_SYSTEM_DIR=$PWD
+	echo 'activation { volume_list = [ "system" ] }' >lvm.conf
+	run -1 on_host relevo_with_volume /dev/san/web 'touch written'
+	[[ $output == *"volume_list in lvm.conf"* && ! -e written ]] || fail "$output"
+	run -1 on_host relevo_check_group id san
+	[[ $output == *'(add "san" to that list)' ]] || fail "$output"
+	echo 'activation { auto_activation_volume_list = [ "system" ] }' >lvm.conf
+	on_host relevo_check_group id san # the agent activates these volumes
+	run -1 on_host relevo_check_activation boot /dev/san/new
+}

@@ -209,6 +209,37 @@ migration_addresses() {
 	done
 }
 
+@test "a password file may have a relative path" {
+	stand_in fence_ipmi :
+	(umask 077 && echo pass-w0rd >pw)
+	for file in pw ./pw; do
+		plan kvm-02 --bmc=kvm-01:192.0.2.21,kvm-02:192.0.2.22 --bmc-password-file=$file
+		grep -qF "$PWD/pw" plan || fail "$(grep bmc plan)"
+	done
+}
+
+@test "a new node gets the notification settings, which stay private, and sends although its test fails" {
+	running "$NODE"
+	mkdir -p new /etc/relevo
+	stand_in pager "uname -n >>$PWD/paged; [ ! -e $PWD/broken ]"
+	stand_in systemctl "echo \"\$*\" >>$PWD/units"
+	(umask 077 && echo "{\"version\": 1, \"script\": \"$PWD/bin/pager\", \"note\": \"s3cret\"}" >/etc/relevo/notify.json)
+	plan kvm-02 --vote=kvm-03
+	run -1 grep s3cret plan
+	stand_in ssh "shift; exec unshare -m sh -c \"mount --bind $PWD/new /etc/relevo; \$*\""
+	run_step '^relevo_copy_existing kvm-03 .*notify'
+	cmp new/notify.json /etc/relevo/notify.json
+	[ "$(stat -c %a new/notify.json)" = 600 ]
+	[ "$(awk '/^# on / { host = $3 } /^relevo_start_notifications / { print host }' plan | xargs)" = 'kvm-02 kvm-03' ]
+	run -0 run_step '^relevo_start_notifications '
+	[[ -z $output && -s paged ]] || fail "$output"
+	touch broken
+	run -0 run_step '^relevo_start_notifications '
+	rm /etc/relevo/notify.json
+	[[ $output == *"failed to send its test notification: cannot send by script"* ]] || fail "$output"
+	[ "$(grep -c 'enable .*--now relevo-notify.timer' units)" = 2 ]
+}
+
 @test "a device is tested on the port that the fencer will use" {
 	stand_in fence_socket "grep '^port=' >>$PWD/ports; exit 0"
 	plan kvm-02 '--fence=kvm-01: fence_socket pcmk_host_map=kvm-01:1,2; kvm-02: fence_socket pcmk_host_map=kvm-02:3,4'
@@ -397,6 +428,32 @@ for finding in json.load(sys.stdin)["findings"]:
 	[ -z "$(findings lvm-filter)" ]
 	plan kvm-02
 	run -1 grep relevo_hide_drbd_from_lvm plan
+}
+
+@test "doctor and join find a replica that the lists of lvm.conf leave inactive" {
+	running "$NODE"
+	cibadmin --modify --scope resources --xml-text '<resources><primitive id="web-01" class="ocf" provider="relevo" type="domain"/>
+		<primitive id="disk" class="ocf" provider="relevo" type="mirror"/></resources>' --allow-create
+	stand_in drbdadm 'case $1 in sh-ll-dev) echo /dev/vg/web ;; sh-md-dev) echo internal ;; *) echo "<config/>" ;; esac'
+	stand_in lvs 'case $* in *lv_full_name*) echo "  vg,vg/web,fast,mine" ;; esac'
+	plan kvm-02
+	while IFS='~' read -r -u 4 list settings; do
+		echo "$settings" >/etc/lvm/lvm.conf
+		run -0 run_step '^relevo_find_inactive_replica$'
+		[ "$output" = "${list:+on 'kvm-01', $list in lvm.conf keeps LVM from activating '/dev/vg/web' (add \"vg\" to that list)}" ] ||
+			fail "$settings: $output"
+	done 4<<-'END'
+		~
+		~activation { volume_list = [ "system", "vg" ] auto_activation_volume_list = [ "vg/web" ] }
+		~activation { volume_list = [ "@fast" ] auto_activation_volume_list = [ "@mine" ] }
+		~tags { fast { } } activation { auto_activation_volume_list = [ "@*" ] }
+		volume_list~tags { hosttags = 1 }
+		volume_list~activation { volume_list = [ "vg2", "vg/web2", "fast" ] }
+		auto_activation_volume_list~activation { auto_activation_volume_list = [ ] }
+	END
+	run relevo doctor
+	: >/etc/lvm/lvm.conf
+	[[ $output == *"(lvm-activation): "*"auto_activation_volume_list in lvm.conf"*'fix:  add "vg" to that list'* ]] || fail "$output"
 }
 
 @test "a new node is spelled as its host is called, and the fence devices find it" {

@@ -798,6 +798,26 @@ again() {
 	rm -r /run/NetworkManager
 }
 
+@test "a file that is too large for a CIB is refused without reading it all" {
+	truncate -s 200G huge.xml
+	for file in huge.xml /dev/zero; do
+		run -2 relevo doctor --cib=$file
+		[[ $output == *"'$file' has more than 64 MiB"* ]] || fail "$output"
+	done
+}
+
+@test "DRBD options that can cost data are found, also in common unless the resource overrides them" {
+	a_node
+	cp r.res plain.res
+	printf '%s\n' 'common { disk { no-md-flushes; disk-barrier no; }' \
+		'net { after-sb-0pri discard-zero-changes; after-sb-1pri discard-secondary; } }' | cat - plain.res >r.res
+	on_node finds drbd-risky-option "DRBD resource 'r2' has options that can cost data: after-sb-1pri discard-secondary, md-flushes no"$'\n'
+	echo 'common { disk { disk-drain no; } } resource r1 { disk { disk-drain yes; disk-flushes no; }
+		volume 0 { device minor 1; disk /dev/vg/a; meta-disk internal; }
+		on a { address 192.0.2.1:7789; } on b { address 192.0.2.2:7789; } }' >r.res
+	finds drbd-risky-option "DRBD resource 'r1' has options that can cost data: disk-flushes no"$'\n'
+}
+
 @test "a file that CIB_file names is not taken for the cluster" {
 	hostname a
 	mkdir -p /var/lib/pacemaker/cib

@@ -279,6 +279,15 @@ remove_lun() {
 }
 
 # bats test_tags=night
+@test "a start fails with the reason if volume_list omits the group" {
+	mkdir "$BATS_TEST_TMPDIR/lvm"
+	lvmconfig --mergedconfig --config 'activation/volume_list=["system"]' >"$BATS_TEST_TMPDIR/lvm/lvm.conf"
+	LVM_SYSTEM_DIR=$BATS_TEST_TMPDIR/lvm run -1 --separate-stderr "$DOMAIN" start
+	reason_has "to volume_list in lvm.conf"
+	[ "$(active)" = "" ]
+}
+
+# bats test_tags=night
 @test "a start that is refused says why, and leaves nothing active" {
 	OCF_RESKEY_volume_group=absent run -1 --separate-stderr "$DOMAIN" start
 	reason_has "does not see the volume group"

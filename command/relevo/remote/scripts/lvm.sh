@@ -45,6 +45,7 @@ relevo_check_volume_size() (
 relevo_ensure_tagged_volume() (
 	found=$(relevo_tagged_volumes "$2" "$1") || exit
 	[ -z "$found" ] || exit 0
+	relevo_check_activation boot "$1"
 	shift
 	lvcreate --quiet --yes --addtag "$@"
 )
@@ -165,6 +166,40 @@ relevo_lvm_ignores_drbd() (
 	relevo_lvm_filter_rejects_drbd global_filter || relevo_lvm_filter_rejects_drbd filter
 )
 
+# boot|agent GROUP|PATH...: fails if a list in lvm.conf keeps a volume from being activated, at a boot or
+# by the VM's agent. A group stands for its VMs' volumes, or for a new one. volume_list defaults to "@*" on a
+# host with tags, which matches these tags.
+relevo_check_activation() (
+	lists=volume_list
+	[ "$1" = agent ] || lists="$lists auto_activation_volume_list"
+	shift
+	settings=$(lvmconfig activation/volume_list activation/auto_activation_volume_list 2>/dev/null) || :
+	tags=$(lvm tags 2>/dev/null | awk 'NF { printf "\"@%s\"", $1 }')
+	[ -n "$settings$tags" ] || exit 0
+	for target; do
+		new=${target#/dev/}
+		rows=$(relevo_query_storage lvs --noheadings --separator , -o vg_name,lv_full_name,vg_tags,lv_tags "$target" |
+			grep -e "$([ "$new" != "$target" ] || echo relevo:vm=)") ||
+			rows=$(relevo_query_storage vgs --noheadings --separator ",$new," -o vg_name,vg_tags "${new%%/*}") || exit
+		for list in $lists; do
+			entries=$(printf '%s\n' "$settings" | grep "^$list=") ||
+				{ [ "$list" = volume_list ] && [ -n "$tags" ] && entries=$tags; } || continue
+			case $entries in *'"@*"'*) entries=$entries$tags ;; esac
+			printf '%s\n' "$rows" | tr -d ' ' | entries=$entries awk -F, 'NF {
+				for (i = 1; i <= NF; i++) if (index(ENVIRON["entries"], "\"" (i > 2 ? "@" : "") $i "\"")) next
+				print $1; exit }' | { ! read -r group ||
+				relevo_fail "$list in lvm.conf keeps LVM from activating '$target' (add \"$group\" to that list)"; } || exit
+		done
+	done
+)
+
+# Prints a line if a disk of DRBD would be missing after a boot.
+relevo_find_inactive_replica() (
+	# shellcheck disable=SC2046 # LVM's names have no spaces
+	reason=$(relevo_check_activation boot $({ drbdadm sh-ll-dev all; drbdadm sh-md-dev all; } 2>/dev/null | grep ^/dev/) 2>&1) ||
+		echo "on '$(uname -n)', ${reason:-LVM does not answer}"
+)
+
 # A VM's own volume group may have the name of the host's, or be activated on the host. An existing
 # global_filter keeps its patterns.
 relevo_hide_drbd_from_lvm() (
@@ -213,10 +248,16 @@ relevo_deactivate_volumes() (
 	done
 )
 
+# PATH: lvchange succeeds without activating a volume that volume_list omits.
+relevo_activate_volume() (
+	lvchange --quiet --activate y "$1"
+	[ -e "$1" ] || relevo_check_activation agent "$1"
+)
+
 # PATH COMMANDS: runs them while a shared volume is active on this host.
 relevo_with_volume() (
 	trap 'lvchange --quiet --activate n "$1"' EXIT
-	lvchange --quiet --activate y "$1"
+	relevo_activate_volume "$1"
 	eval "$2"
 	sync --data "$1"
 )

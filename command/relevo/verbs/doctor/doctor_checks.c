@@ -525,6 +525,13 @@ const struct doctor_check doctor_checks[] = {
 		check_drbd_error_policy,
 	},
 	{
+		"drbd-risky-option",
+		SEVERITY_WARNING,
+		"DRBD omits flushes, lets a replica fall behind, or resolves a split brain by itself.",
+		"A power failure, a failover or a split brain can lose acknowledged writes.",
+		check_drbd_risky_options,
+	},
+	{
 		"drbd-primaries",
 		SEVERITY_WARNING,
 		"DRBD always allows two primaries.",
@@ -618,6 +625,13 @@ const struct doctor_check doctor_checks[] = {
 		"The host's LVM reads the disks of VMs.",
 		"It can take a VM's volume group for the host's, or activate it while the VM uses it.",
 		check_lvm_filter,
+	},
+	{
+		"lvm-activation",
+		SEVERITY_ERROR,
+		"A list in lvm.conf omits a disk of DRBD.",
+		"LVM does not activate the disk at the next boot, so its VM has no replica on this host.",
+		check_lvm_activation,
 	},
 	{
 		"certificate",

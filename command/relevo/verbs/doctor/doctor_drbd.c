@@ -12,6 +12,7 @@
 #include "cluster/replica_state.h"
 #include "guest/drbd/drbd_config.h"
 #include "guest/drbd/drbd_edit.h"
+#include "guest/drbd/drbd_template.h"
 #include "guest/guest_parts.h"
 #include "verbs/doctor/doctor_drbd_peers.h"
 #include "verbs/doctor/doctor_facts.h"
@@ -288,6 +289,32 @@ static void find_error_policy(struct doctor *doctor, const xmlNode *mirror, cons
 void check_drbd_error_policy(struct doctor *doctor)
 {
 	each_mirror(doctor, find_error_policy);
+}
+
+/* There is no command, because an administrator may have chosen these options for a reason. */
+static void find_risky_options(
+	struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource)
+{
+	struct words found = { 0 };
+
+	(void)mirror;
+	for (const struct drbd_risky_option *risky = drbd_risky_options; risky->name; risky++) {
+		const char *value = drbd_config_option(resource, risky->section, risky->name);
+
+		if (*value && risky->safe && !words_contain(words_split(risky->safe), value))
+			words_add(&found, arena_printf("%s %s", risky->name, value));
+	}
+	if (!found.count)
+		return;
+	doctor_find(doctor, "DRBD resource '%s' has options that can cost data: %s",
+		xml_get(resource, "name"), words_join(&found, ", "));
+	doctor_advise(doctor,
+		"on each host, remove them from the resource or from DRBD's common section, and run `drbdadm adjust` while no VM migrates; flushes may stay off if the disks' caches have a battery");
+}
+
+void check_drbd_risky_options(struct doctor *doctor)
+{
+	each_mirror(doctor, find_risky_options);
 }
 
 static void find_unidentified_peer(

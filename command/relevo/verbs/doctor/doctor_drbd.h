@@ -10,6 +10,7 @@ void check_drbd_fencing(struct doctor *doctor);
 void check_drbd_handler(struct doctor *doctor);
 void check_drbd_resync_handler(struct doctor *doctor);
 void check_drbd_error_policy(struct doctor *doctor);
+void check_drbd_risky_options(struct doctor *doctor);
 void check_drbd_peer(struct doctor *doctor);
 void check_drbd_primaries(struct doctor *doctor);
 void check_drbd_secret(struct doctor *doctor);

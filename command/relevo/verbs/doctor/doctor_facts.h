@@ -122,7 +122,8 @@ struct doctor_facts {
 	enum known has_softdog; /* it is the watchdog that relevo has chosen for sbd */
 	char sbd_node[256];     /* the node that sbd takes this one for; "": not known */
 	bool sbd_lacks_watchdog, lvm_reads_drbd;
-	const char *corosync_conf; /* NULL if it cannot be read */
+	const char *inactive_replica; /* why lvm.conf keeps one inactive; "" or NULL: it does not */
+	const char *corosync_conf;    /* NULL if it cannot be read */
 	struct votes votes;
 	const char *old_connections; /* old_connections_query() */
 	enum known cib_is_saved;     /* on this node's disk, as the cluster has it */

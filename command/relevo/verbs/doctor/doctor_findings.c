@@ -84,3 +84,15 @@ void doctor_suggest_join(struct doctor *doctor)
 		}
 	}
 }
+
+void doctor_find_reason(struct doctor *doctor, const char *subject, const char *reason)
+{
+	const char *remedy = strrchr(reason, '(');
+
+	if (!remedy || remedy == reason) {
+		doctor_find(doctor, "%s: %s", subject, reason);
+		return;
+	}
+	doctor_find(doctor, "%s: %.*s", subject, (int)(remedy - 1 - reason), reason);
+	doctor_advise(doctor, "%.*s", (int)strcspn(remedy + 1, ")"), remedy + 1);
+}

@@ -72,4 +72,7 @@ void doctor_shell(struct doctor *doctor, const char *format, ...)
 /* Adds the command that sets up again this node and another one of VMs. The cluster has a VM. */
 void doctor_suggest_join(struct doctor *doctor);
 
+/* Reports a text of the form "WHAT (REMEDY)". */
+void doctor_find_reason(struct doctor *doctor, const char *subject, const char *reason);
+
 #endif

@@ -310,7 +310,7 @@ void check_device_vote(struct doctor *doctor)
 			continue;
 		doctor_find(doctor, "'%s' has no vote from the quorum device", name);
 		doctor_advise(doctor,
-			"check that corosync-qnetd runs, that its TCP port 5403 is open, and that corosync-qnetd-tool -l lists no other cluster under this one's name; then");
+			"check that corosync-qnetd runs, that its TCP port 5403 is open, and that corosync-qnetd-tool -l lists no other cluster under this one's name; if relevo-quorumd on one host logs 'keeping the extra vote', reboot the other host, and otherwise");
 		doctor_shell(doctor, "ssh %s systemctl restart corosync-qdevice", quoted);
 	}
 }

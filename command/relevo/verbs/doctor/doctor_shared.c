@@ -27,19 +27,6 @@ const struct storage_access *doctor_gather_shared(
 	return NULL;
 }
 
-/* Reports a text of the form "WHAT (REMEDY)". */
-static void report_reason(struct doctor *doctor, const char *subject, const char *reason)
-{
-	const char *remedy = strrchr(reason, '(');
-
-	if (!remedy || remedy == reason) {
-		doctor_find(doctor, "%s: %s", subject, reason);
-		return;
-	}
-	doctor_find(doctor, "%s: %.*s", subject, (int)(remedy - 1 - reason), reason);
-	doctor_advise(doctor, "%.*s", (int)strcspn(remedy + 1, ")"), remedy + 1);
-}
-
 static const char *find_reason(const struct storage_access *access, bool is_storage)
 {
 	return is_storage ? access->problem : access->lack;
@@ -63,8 +50,8 @@ static void report_unmet_needs(struct doctor *doctor, bool is_storage)
 			if (other && strcmp(other, reason) == 0)
 				name_list_add(names, "", xml_get(facts->access[j].vm, "id"));
 		}
-		report_reason(doctor, arena_printf("'%s' is not ready for %s", facts->node, names),
-			reason);
+		doctor_find_reason(doctor,
+			arena_printf("'%s' is not ready for %s", facts->node, names), reason);
 	}
 }
 
@@ -90,6 +77,6 @@ void check_shared_mounts(struct doctor *doctor)
 			if (words_contain(&reported, drawback))
 				continue;
 			words_add(&reported, drawback);
-			report_reason(doctor, arena_printf("on '%s'", facts->node), drawback);
+			doctor_find_reason(doctor, arena_printf("on '%s'", facts->node), drawback);
 		}
 }

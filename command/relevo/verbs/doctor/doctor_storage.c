@@ -59,15 +59,16 @@ const char *doctor_gather_storage(
 	bool is_for_guests = cib_next_of_agent(cib, guest_agents, NULL) &&
 			     !cib_next_of_agent(cib, storage_agents, NULL);
 	struct host_call call = { .host = facts->node,
-		.commands = shell_command("relevo_lvm_ignores_drbd") };
+		.commands = shell_command("relevo_find_inactive_replica") };
 
 	if (!facts->drbd)
 		return NULL;
 	gather_holders(facts, cib, is_for_guests);
 	if (!is_for_guests || geteuid() != 0)
 		return NULL;
+	shell_add(&call.commands, "relevo_lvm_ignores_drbd");
 	host_call_all(facts->node, &call, 1, deadline);
-	free(call.text);
+	facts->inactive_replica = arena_own(call.text);
 	if (call.status < 0)
 		return arena_printf("LVM's filter: %s", call.why);
 	facts->lvm_reads_drbd = call.status > 0;
@@ -82,6 +83,14 @@ void check_lvm_filter(struct doctor *doctor)
 	doctor_advise(doctor,
 		"begin global_filter in /etc/lvm/lvm.conf with \"r|^/dev/drbd|\", \"r|^/dev/block/147:|\"; this does it on both hosts while the VMs run");
 	doctor_suggest_join(doctor);
+}
+
+void check_lvm_activation(struct doctor *doctor)
+{
+	const char *reason = doctor->facts ? doctor->facts->inactive_replica : NULL;
+
+	if (reason && *reason)
+		doctor_find_reason(doctor, "a replica cannot start after a boot", reason);
 }
 
 void check_disk_holders(struct doctor *doctor)

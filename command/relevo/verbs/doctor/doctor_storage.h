@@ -12,6 +12,7 @@ const char *doctor_gather_storage(
 	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline);
 
 void check_lvm_filter(struct doctor *doctor);
+void check_lvm_activation(struct doctor *doctor);
 void check_disk_holders(struct doctor *doctor);
 
 /* Compares the backing disks with those on a peer. Returns 0, or -EIO if a host does not answer. */

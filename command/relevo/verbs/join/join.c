@@ -548,9 +548,14 @@ static enum exit_code make_plan(struct join *join, const struct survey *survey)
 	join_plan_services(join);
 	join_plan_xen(join, survey);
 	join_plan_disks(join);
+	if (!join->is_new_cluster && *join_names(join, JOIN_SITES))
+		plan_add_step(
+			&join->plan, join_names(join, JOIN_SITES), "relevo_find_inactive_replica")
+			->shows_output = true;
 	join_plan_watchdog_before(join);
 	join_plan_corosync(join);
 	join_plan_fencing(join);
+	join_plan_notifications(join);
 	/* A drill may cut the power next, which would leave an empty password file. */
 	plan_add_step(&join->plan, join->plan.hosts, "sync --file-system /etc");
 	code = join_plan_watchdog_after(join);
