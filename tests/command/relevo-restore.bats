@@ -681,6 +681,7 @@ disk_xml() { # TARGET PATH [ELEMENTS]
 	for tool in lvchange dmsetup attrd_updater; do
 		echo '#!/bin/sh' >"$bin/$tool"
 	done
+	echo 'case $* in *"-o uuid") echo LVM-ab ;; esac' >>"$bin/dmsetup"
 	chmod +x "$bin"/*
 	run -0 relevo restore "$backup" --replace
 	has_backup_data "$disk"
