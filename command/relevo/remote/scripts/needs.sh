@@ -15,7 +15,8 @@ relevo_show_config() (
 relevo_check_group() (
 	uuid=$(relevo_reach_group "$2") || exit
 	[ "$1" = - ] || [ "$uuid" = "$1" ] ||
-		relevo_fail "its volume group '$2' has another UUID, so it is not the shared one"
+		relevo_fail "its volume group '$2' has another UUID, so it is not the shared one" || exit
+	relevo_check_activation agent "$2"
 )
 
 # PATH: the backing files and data files of an image. Only QEMU can check a layer that is a URL.
