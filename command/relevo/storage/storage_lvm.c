@@ -168,7 +168,7 @@ static void plan_adoption(
 {
 	const char *tag = guest_tag(group->guest, GUEST_TAG_ADOPTED);
 	struct commands run = proof_check_volume(disk->old_volume);
-	struct commands undo = shell_command("lvchange --quiet --activate y %s", disk->path);
+	struct commands undo = shell_command("relevo_activate_volume %s", disk->path);
 	const char *earlier = shared_group_owner(disk->old_volume);
 
 	/* An interrupted run may have given the VM another UUID. */
@@ -327,8 +327,7 @@ static enum exit_code add_disk(struct disk_change *change, struct added_disk *ad
 				guest->uuid, added->path));
 	}
 	if (*guest->on)
-		plan_add_step(
-			change->plan, guest->on, "lvchange --quiet --activate y %s", added->path)
+		plan_add_step(change->plan, guest->on, "relevo_activate_volume %s", added->path)
 			->follows_guest = true;
 	change->finish = shell_command("relevo_remove_tags %s", tag);
 	return EXIT_OK;
@@ -546,8 +545,7 @@ static void plan_local_release(struct plan *plan, const struct guest *guest, boo
 			!guest_keeps_volume(guest, keep, 0, volume) ||
 			strcasecmp(shared_group_owner(volume), guest->uuid) != 0 || !*guest->uuid)
 			continue;
-		step = plan_add_step(
-			plan, guest->all, "lvchange --quiet --activate y %s", volume->path);
+		step = plan_add_step(plan, guest->all, "relevo_activate_volume %s", volume->path);
 		shell_add(&step->run,
 			"lvchange --quiet --setautoactivation y --deltag " SHARED_OWNER_TAG "%s %s",
 			shared_group_owner(volume), volume->path);

@@ -73,6 +73,8 @@ static void plan_new_volumes(struct plan *plan, const struct guest *guest,
 		   *group = mirror->group;
 	struct commands create = { 0 };
 
+	plan_add_check(plan, hosts, "the replica would be missing after a boot",
+		shell_command("relevo_check_activation boot %s", volume_path(mirror, ".md")));
 	if (with_data)
 		shell_add(&create, "lvcreate --quiet --yes --addtag %s --size %s --name %s %s", tag,
 			lvm_size(mirror->size), name, group);
