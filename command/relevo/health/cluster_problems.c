@@ -85,7 +85,7 @@ static void find_missing_vote(struct finder *finder, const struct cluster_node *
 	if (!votes_lacks_device(&finder->query->votes, node->id))
 		return;
 	set_advice(finder,
-		"Check that corosync-qnetd runs, that its TCP port 5403 is open, and that no other cluster there has this one's name. This restarts the node's connection.",
+		"Check that corosync-qnetd runs, that its TCP port 5403 is open, and that no other cluster there has this one's name. If relevo-quorumd on one host logs 'keeping the extra vote', no restart helps: reboot the other host. Otherwise this restarts the node's connection.",
 		"ssh", node->name, "systemctl", "restart", "corosync-qdevice", NULL);
 	report_problem(finder, PROBLEM_NO_DEVICE_VOTE, about_node(finder, node->name),
 		"has no vote from the quorum device");
