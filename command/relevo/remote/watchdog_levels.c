@@ -55,11 +55,6 @@ static void add_option(const xmlNode *owner, const char *sets, const char *name,
 	xml_set(pair, "value", value);
 }
 
-bool watchdog_levels_can_limit(const char *feature_set)
-{
-	return strverscmp(feature_set, PACEMAKER_2_1_6) >= 0;
-}
-
 bool watchdog_levels_need_limit(const xmlNode *device)
 {
 	return fence_agent_lacks_timeout(device) &&
@@ -94,7 +89,8 @@ static void add_device_options(const xmlNode *device)
 	if (fence_device_is_own(device) && fence_kind_of(device)->is_bmc &&
 		!*cib_parameter(device, "silence_timeout") &&
 		!*cib_parameter(device, "login_timeout"))
-		add_option(device, "instance_attributes", "silence_timeout", "3");
+		add_option(device, "instance_attributes", "silence_timeout",
+			arena_printf("%d", WATCHDOG_SILENCE_S));
 	/* Under Pacemaker, the agents of the package fence-agents ignore their own timeouts. */
 	if (!fence_device_is_own(device) && !*cib_parameter(device, "disable_timeout"))
 		add_option(device, "instance_attributes", "disable_timeout", "false");

@@ -9,14 +9,11 @@
 
 #include "cli/common.h"
 
+/* The silence_timeout that watchdog fencing gives to a BMC. */
+#define WATCHDOG_SILENCE_S 3
+
 /* True if the CIB has such levels. */
 bool watchdog_levels_exist(const xmlNode *cib);
-
-/*
- * True if a device's timeout can be shortened. Before 2.1.6, Pacemaker derives the time for all
- * levels from it, and the wait for the watchdog would no longer fit.
- */
-bool watchdog_levels_can_limit(const char *feature_set);
 
 /* True if only stonith-timeout ends the wait of the device's agent for a lost site. */
 bool watchdog_levels_need_limit(const xmlNode *device);
@@ -26,7 +23,9 @@ void watchdog_levels_remove(xmlDoc *cib);
 
 /*
  * The input of `cibadmin --modify --allow-create` that adds them for these nodes ("a b c"), in
- * the arena. The CIB must not have them. NULL if a node has no free level.
+ * the arena. The CIB must not have them. NULL if a node has no free level. `can_limit` shortens the
+ * timeouts of devices. Before 2.1.6, Pacemaker derives the time for all levels from these, and the
+ * wait for the watchdog would no longer fit.
  */
 const char *watchdog_levels_write(const xmlNode *cib, const char *nodes, bool can_limit);
 

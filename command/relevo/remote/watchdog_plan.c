@@ -4,6 +4,7 @@
 
 #include "base/value.h"
 #include "cib/corosync_conf.h"
+#include "cib/fence_devices.h"
 #include "cib/fence_levels.h"
 #include "cli/common.h"
 #include "cluster/quorum_settings.h"
@@ -119,18 +120,13 @@ static enum exit_code refuse_full_topology(void)
 		FENCE_LEVEL_MAX);
 }
 
-static bool can_limit(const xmlNode *cib)
-{
-	return watchdog_levels_can_limit(xml_get(cib, "crm_feature_set"));
-}
-
 enum exit_code watchdog_plan_levels(struct plan *plan, const xmlNode *cib)
 {
 	const char *nodes = "", *levels;
 
 	cib_each_node (node, cib)
 		nodes = arena_printf("%s %s", nodes, xml_get(node, "uname"));
-	levels = watchdog_levels_write(cib, nodes, can_limit(cib));
+	levels = watchdog_levels_write(cib, nodes, fence_is_pacemaker_since(cib, PACEMAKER_2_1_6));
 	if (!levels)
 		return refuse_full_topology();
 	plan_add_step(plan, plan->self, WATCHDOG_CLUSTER " levels")->input = levels;
@@ -140,8 +136,8 @@ enum exit_code watchdog_plan_levels(struct plan *plan, const xmlNode *cib)
 enum exit_code watchdog_plan_arm(
 	struct plan *plan, const struct watchdog_change *change, const xmlNode *cib)
 {
-	const char *levels =
-		watchdog_levels_write(cib, change->hosts, change->can_limit || can_limit(cib));
+	const char *levels = watchdog_levels_write(cib, change->hosts,
+		change->can_limit || fence_is_pacemaker_since(cib, PACEMAKER_2_1_6));
 	struct plan_step *step;
 
 	if (!levels)

@@ -18,7 +18,7 @@
 /* The target state of watchdog fencing. */
 struct watchdog_change {
 	bool wanted;
-	bool can_limit; /* as watchdog_levels_can_limit(), also for a cluster without a CIB yet */
+	bool can_limit; /* for watchdog_levels_write(), also in a cluster without a CIB yet */
 	struct cluster_timeouts timeouts;
 	const char *hosts; /* all nodes afterwards, "a b c" */
 	const char *conf;  /* corosync.conf afterwards */

@@ -8,10 +8,8 @@
 #include "cib/fence_state.h"
 #include "net/redfish.h"
 #include "remote/cib_edits.h"
+#include "remote/watchdog_levels.h"
 #include "verbs/join/fence_params.h"
-
-/* The silence_timeout that watchdog fencing gives to a BMC. */
-#define SILENCE_S 3
 
 /* What fence_bmc needs to know beyond the address and the login. */
 static const char *const redfish_params[] = { "ipport", "ca_file", "ssl_secure", "ssl_insecure",
@@ -123,7 +121,7 @@ static struct join_device_reply ask_impatiently(
 	const struct join *join, const struct join_device *device)
 {
 	return join_device_call(
-		device->agent, arena_printf("silence_timeout=%d\n%s", SILENCE_S,
+		device->agent, arena_printf("silence_timeout=%d\n%s", WATCHDOG_SILENCE_S,
 				       join_device_input(join, device, "status", true)));
 }
 
@@ -234,7 +232,7 @@ static enum exit_code find_protocol(const struct join *join, struct join_device 
 	long long began = deadline_now();
 	struct join_device_reply ipmi =
 		has_worked ? call_agent(join, device, "status") : ask_impatiently(join, device);
-	bool was_silent = deadline_now() - began >= SILENCE_S * 1000LL;
+	bool was_silent = deadline_now() - began >= WATCHDOG_SILENCE_S * 1000LL;
 	struct join_device other = { .target = device->target,
 		.agent = "fence_bmc",
 		.finds_protocol = true,

@@ -238,11 +238,10 @@ static bool runs_as_wanted(struct join *join, const struct join_host *host)
 static bool can_limit_agents(const struct join *join)
 {
 	if (join->cib)
-		return watchdog_levels_can_limit(
-			xml_get(xmlDocGetRootElement(join->cib), "crm_feature_set"));
+		return fence_is_pacemaker_since(xmlDocGetRootElement(join->cib), PACEMAKER_2_1_6);
 	for (int i = 0; i < join->count; i++)
 		if (join->host[i].is_node &&
-			!watchdog_levels_can_limit(join_host_fact(&join->host[i], "features")))
+			strverscmp(join_host_fact(&join->host[i], "features"), PACEMAKER_2_1_6) < 0)
 			return false;
 	return true;
 }
