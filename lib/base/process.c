@@ -200,8 +200,7 @@ bool process_is_local(pid_t pid)
 	       strcmp(theirs, ours) == 0;
 }
 
-/* A descriptor of this very process, or -ESRCH when it has ended, or another -errno. */
-static int open_pidfd(const struct process *process)
+int process_open(const struct process *process)
 {
 	auto_close int fd = (int)syscall(SYS_pidfd_open, process->pid, 0);
 
@@ -212,7 +211,7 @@ static int open_pidfd(const struct process *process)
 
 int process_wait(const struct process *process, const struct deadline *deadline)
 {
-	auto_close int fd = open_pidfd(process);
+	auto_close int fd = process_open(process);
 	struct pollfd polled = { .fd = fd, .events = POLLIN };
 	int r;
 
@@ -224,7 +223,7 @@ int process_wait(const struct process *process, const struct deadline *deadline)
 
 int process_signal(const struct process *process, int signal)
 {
-	auto_close int fd = open_pidfd(process);
+	auto_close int fd = process_open(process);
 
 	if (fd < 0)
 		return fd == -ESRCH ? 0 : fd;

@@ -57,6 +57,9 @@ bool process_may_match(const struct process *process,
  */
 bool process_is_local(pid_t pid);
 
+/* A pidfd of this very process, or -ESRCH when it has ended, or another -errno. */
+int process_open(const struct process *process);
+
 /* Waits for its end: 0, -ETIMEDOUT or another -errno. */
 int process_wait(const struct process *process, const struct deadline *deadline);
 
