@@ -51,7 +51,7 @@ static const char *child_path;
 
 /* What the child of domain_storage_is_forfeited() works on. */
 static struct {
-	pid_t pid;
+	struct process process;
 	struct domain_disks disks;
 } comparing;
 
@@ -353,7 +353,7 @@ static bool fails_only_for_qemu(const struct domain_disk *disk, int process)
 /* In a child. */
 static void compare_descriptors(int number, void *ret_is_forfeited)
 {
-	int process = (int)syscall(SYS_pidfd_open, comparing.pid, 0);
+	int process = process_open(&comparing.process);
 	const struct domain_disks *disks = &comparing.disks;
 	bool found = false;
 
@@ -370,7 +370,7 @@ bool domain_storage_is_forfeited(
 	struct state state;
 	bool found;
 
-	comparing.pid = domain->process.pid;
+	comparing.process = domain->process;
 	comparing.disks.count = 0;
 	domain_storage_list(domain, NULL, &comparing.disks);
 	found = ask_reader(compare_descriptors, name, deadline) == 1;
