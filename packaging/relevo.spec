@@ -162,6 +162,8 @@ make %{?_smp_mflags} check-unprivileged %{places}
 
 %postun
 %{?systemd_postun_with_restart:%systemd_postun_with_restart relevo-metrics.socket relevo-quorumd.service relevo-tiebreak.service}
+[ -e %{_libexecdir}/relevo/shared-volumes ] ||
+	grep -ls '^# Written by relevo: ' /etc/libvirt/hooks/*.d/relevo | xargs -r rm -f
 
 %post agents
 %{_libexecdir}/relevo/watchdog-host upgrade || :

@@ -166,7 +166,13 @@ note_services() {
 	grep -qx "relevo-metrics.socket stop" /run/services
 	grep -q "invoke stop .*relevo-quorumd.service" "$BATS_TEST_TMPDIR/relevo/DEBIAN/prerm"
 	[ -d /run/relevo ]
+	mkdir -p /etc/libvirt/hooks/{qemu,libxl}.d
+	grep '^# Written by relevo: activates' "$TESTS/../command/relevo/remote/scripts/libvirt.sh" >/etc/libvirt/hooks/qemu.d/relevo
+	echo mine >/etc/libvirt/hooks/libxl.d/relevo
 	dpkg --purge "${PACKAGES[@]}"
+	rm /etc/libvirt/hooks/libxl.d/relevo
+	rmdir /etc/libvirt/hooks/{qemu,libxl}.d
+	rmdir --ignore-fail-on-non-empty /etc/libvirt/hooks /etc/libvirt
 	rm -r /run/systemd
 	[ ! -e /run/relevo ]
 	[ ! -e /run/relevo-metrics ]
