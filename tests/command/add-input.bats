@@ -365,3 +365,10 @@ file_disk() { # [MORE [DRIVER-OPTIONS]]
 	sed -i 's/exec unshare/echo "Welcome to $2"; &/' bin/ssh
 	plan add db $IMAGE --folder="$WORK/shared"
 }
+
+@test "no replica is created that lvm.conf would leave inactive at a boot" {
+	export LVM_SYSTEM_DIR=$PWD
+	echo 'activation { auto_activation_volume_list = [ "system" ] }' >lvm.conf
+	run -2 relevo add db $IMAGE --print
+	has "$output" "auto_activation_volume_list in lvm.conf keeps LVM from activating '/dev/vg/db.md'"
+}
