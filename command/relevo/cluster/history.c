@@ -261,6 +261,18 @@ static const char *find_later_reason(const xmlNode *cib, const char *node, const
 	return history_attribute(cib, node, name);
 }
 
+/* Maintenance mode deletes the records of the monitors, but not their last degraded result. */
+static bool is_monitor_cancelled(const xmlNode *cib, const char *node, const xmlNode *record)
+{
+	const xmlNode *primitive = cib_find_primitive(cib, xml_get(record->parent, "id"));
+
+	return primitive && cib_kind(primitive) == KIND_MIRROR &&
+	       (cib_is_true(cib_property(cib, "maintenance-mode")) ||
+		       cib_is_true(cib_meta(primitive, "maintenance")) ||
+		       cib_is_true(cib_option(
+			       cib_node_by_name(cib, node), "instance_attributes", "maintenance")));
+}
+
 const char *history_degraded(
 	const xmlNode *cib, const char *node, const char *resource, long long *ret_since)
 {
@@ -275,9 +287,11 @@ const char *history_degraded(
 				found = record;
 	if (!found)
 		return NULL;
+	later = find_later_reason(cib, node, resource);
+	if (!later && is_monitor_cancelled(cib, node, found))
+		return NULL;
 	if (ret_since)
 		*ret_since = time_of(found);
-	later = find_later_reason(cib, node, resource);
 	return later ? later : xml_get(found, "exit-reason");
 }
 
@@ -295,24 +309,30 @@ const char *history_reword(const char *reason, char *text, size_t size)
 			at + strlen(lost));
 	else
 		snprintf(text, size, "%s%s", term, rest);
-	advice = strstr(text, " (drbdadm connect --discard-my-data");
+	advice = strstr(text, " (drbdadm connect ");
+	if (!advice)
+		advice = strstr(text, " (drbdadm attach ");
 	if (advice)
 		*advice = '\0';
 	return text;
 }
 
-/* The mirror agent has reset the count (refused_start.h), so Pacemaker never clears the record. */
-static bool is_forgiven_start(const xmlNode *record)
+/*
+ * True if only the fail count was deleted (cleanup_steps.h, refused_start.h), so that Pacemaker
+ * never clears the record. It counts no failed migrations, so the time tells a later one apart.
+ */
+static bool is_forgiven(const xmlNode *record)
 {
 	const xmlNode *node_state = record->parent->parent->parent->parent;
 	const xmlNode *attributes = xml_child(node_state, "transient_attributes");
-	char count[300], last[300];
+	const char *key = arena_printf("%s#%s_%ld", xml_get(record->parent, "id"),
+		xml_get(record, "operation"), atol(xml_get(record, "interval")));
+	const char *last =
+		cib_option(attributes, "instance_attributes", arena_printf("last-failure-%s", key));
 
-	snprintf(count, sizeof(count), "fail-count-%s#start_0", xml_get(record->parent, "id"));
-	snprintf(last, sizeof(last), "last-failure-%s#start_0", xml_get(record->parent, "id"));
-	return xml_is(record, "operation", "start") &&
-	       cib_option(attributes, "instance_attributes", last) &&
-	       cib_score(cib_option(attributes, "instance_attributes", count)) == 0;
+	return last && (xml_is(record, "operation", "start") || atoll(last) >= time_of(record)) &&
+	       cib_score(cib_option(
+		       attributes, "instance_attributes", arena_printf("fail-count-%s", key))) == 0;
 }
 
 /* pacemaker keeps the last failure of a resource in a record of its own, NAME_last_failure_0. */
@@ -324,7 +344,7 @@ static bool is_failure(const xmlNode *record)
 	int wanted = 0;
 
 	if (length < strlen(suffix) || strcmp(id + length - strlen(suffix), suffix) != 0 ||
-		is_degraded(record) || is_forgiven_start(record))
+		is_degraded(record) || is_forgiven(record))
 		return false;
 	/* After a cleanup, Pacemaker probes a running resource and expects it to be stopped. */
 	if (xml_is(record, "operation", "monitor") && xml_is(record, "interval", "0") &&
@@ -342,7 +362,8 @@ static bool is_failed_migration(const xmlNode *record)
 	int status = atoi(xml_get(record, "op-status"));
 
 	return is_action(record, migrations) && status >= 0 &&
-	       (status > 1 || atoi(xml_get(record, "rc-code")) != 0) && !is_failure(record);
+	       (status > 1 || atoi(xml_get(record, "rc-code")) != 0) && !is_failure(record) &&
+	       !is_forgiven(record);
 }
 
 static const xmlNode *next_record(
@@ -380,6 +401,34 @@ bool history_is_last_action(const xmlNode *record)
 			atol(xml_get(other, "call-id")) > atol(xml_get(record, "call-id")))
 			return false;
 	return true;
+}
+
+const xmlNode *history_last_action(const xmlNode *node_state, const char *resource)
+{
+	const xmlNode *last = NULL;
+
+	xml_each (record, next_entry(node_state, resource, NULL), "lrm_rsc_op")
+		if (xml_is(record, "op-status", "-1"))
+			return record;
+		else if (!last || atol(xml_get(record, "call-id")) > atol(xml_get(last, "call-id")))
+			last = record;
+	return last;
+}
+
+bool history_shows_active(const xmlNode *record)
+{
+	return record && (xml_is(record, "op-status", "-1") ||
+				 (found_running(record) && xml_is(record, "op-status", "0") &&
+					 !xml_is(record, "operation", "stop")));
+}
+
+bool history_has_departure(const xmlNode *node_state, const char *resource, const char *target)
+{
+	xml_each (record, next_entry(node_state, resource, NULL), "lrm_rsc_op")
+		if (xml_is(record, "operation", "migrate_to") && xml_is(record, "rc-code", "0") &&
+			xml_is(record, "migrate_target", target))
+			return true;
+	return false;
 }
 
 bool history_runs(const xmlNode *cib, const char *node)

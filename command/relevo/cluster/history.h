@@ -71,6 +71,15 @@ const xmlNode *history_next_failed_migration(const xmlNode *node_state, const xm
 /* True if no other action of the resource has followed on that node, and none is pending. */
 bool history_is_last_action(const xmlNode *record);
 
+/* The resource's pending action on that node, or else its latest; or NULL. */
+const xmlNode *history_last_action(const xmlNode *node_state, const char *resource);
+
+/* True if such an action, which may be NULL, is pending, or has left the resource running. */
+bool history_shows_active(const xmlNode *record);
+
+/* True if the node has the record of a successful migrate_to with this target. */
+bool history_has_departure(const xmlNode *node_state, const char *resource, const char *target);
+
 /* True if the node's history shows a running resource other than a fence device. */
 bool history_runs(const xmlNode *cib, const char *node);
 
