@@ -28,3 +28,15 @@ const char *agent_find_reason(const char *errors, char ret[REASON_MAX])
 	}
 	return ret;
 }
+
+void drbdadm_find_reason(const char *errors, char ret[REASON_MAX])
+{
+	snprintf(ret, REASON_MAX, "drbdsetup has failed (read the kernel's log)");
+	for (const char *line = errors; (line = strchr(line, '\n'));) {
+		int length = (int)strcspn(++line, "\n");
+
+		if (length && *line != '<' &&
+			strncmp(line, DRBDADM_LAST_WORDS, strlen(DRBDADM_LAST_WORDS)) != 0)
+			snprintf(ret, REASON_MAX, "%.*s", length, line);
+	}
+}

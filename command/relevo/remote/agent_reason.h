@@ -11,4 +11,10 @@
 /* Returns `ret`. */
 const char *agent_find_reason(const char *errors, char ret[REASON_MAX]);
 
+/* drbdadm ends a failure with the command that it has run, which may include the shared secret. */
+#define DRBDADM_LAST_WORDS "Command 'drbdsetup"
+
+/* The last whole line before those words. `errors` may begin in the middle of a line. */
+void drbdadm_find_reason(const char *errors, char ret[REASON_MAX]);
+
 #endif

@@ -93,6 +93,8 @@ static void explain_exit(const struct job *job, const struct child *child)
 		call->status = child->status;
 		if (child->status && strstr(child->errors, AGENT_USAGE_WORDS))
 			agent_find_reason(child->errors, call->why);
+		else if (child->status && strstr(error, DRBDADM_LAST_WORDS))
+			drbdadm_find_reason(child->errors, call->why);
 		else if (child->status)
 			snprintf(call->why, REASON_MAX, "%s", error);
 	}
