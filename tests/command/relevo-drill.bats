@@ -243,9 +243,10 @@ drill_with_instant_reboot() { # COMMAND: runs during the reboot
 }
 
 # bats test_tags=night
-@test "a drill warns if the fenced node is back before its services have started elsewhere" {
-	run -0 drill_with_instant_reboot 'crm_resource --fail --resource fencing --node b && crm_resource --wait'
-	[[ $output == *"warning: the failover of "*job*" was not tested"* ]] || fail "$output"
+@test "a drill is not ok if the fenced node is back before its services have started elsewhere" {
+	run -1 drill_with_instant_reboot 'crm_resource --fail --resource fencing --node b && crm_resource --wait'
+	[[ $output == *"the failover of "*job*" was not tested"* ]] || fail "$output"
+	[ "$(report cut-a "r['ok']")" = False ]
 	lab run a crm_resource --cleanup
 	no_trace
 }

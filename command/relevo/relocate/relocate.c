@@ -303,7 +303,7 @@ static void report_early_returns(struct relocation *relocation)
 			words_add(&untested, service->id);
 	}
 	if (untested.count)
-		cli_report("warning",
+		relocate_record_problem(relocation,
 			"the failover of %s was not tested, because '%s' was back too soon (repeat the drill, and delay its boot)",
 			words_join(&untested, ", "), relocation->fence_target);
 }
