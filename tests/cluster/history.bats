@@ -174,12 +174,80 @@ in_order() { # PATTERN...: each matches a later line of $output than the one bef
 	has_no_failure
 }
 
+@test "start clears the failure of a VM that has migrated, crashed and recovered, and leaves it running" {
+	local from=a to=b pid
+	runs_on a || from=b to=a
+	relevo move web $to --yes
+	lab run $to virsh destroy shop
+	until_true 30 runs_on $to
+	lab wait-idle
+	pid=$(lab run $to cat /run/libvirt/qemu/shop.pid)
+	run -1 relevo status --json
+	[[ $output == *'monitor failed on'*'"command":"relevo start web"'* ]] || fail "$output"
+	run -0 relevo start web
+	has_no_failure
+	run relevo status
+	[[ $output != *'failed on'* ]] || fail "$output"
+	lab wait-idle
+	[ "$(lab run $to cat /run/libvirt/qemu/shop.pid)" = "$pid" ]
+	run -1 runs_on $from
+	lab run $to virsh destroy shop
+	until_true 30 eval '! has_no_failure'
+	run -1 relevo status
+	[[ $output == *'monitor failed on'* ]] || fail "$output"
+	until_true 30 runs_on $to
+	lab wait-idle
+	relevo move --home --yes
+	runs_on a
+	has_no_failure
+}
+
+job_started() { # NODE: when
+	lab run "$1" sh -c 'stat -c %y /var/run/Dummy-job.state'
+}
+
+# bats test_tags=night
+@test "start clears a failure on the target of a migration, and an expired one, without a restart" {
+	local started key=1:1:0:00000000-0000-0000-0000-000000000000
+	lab run c crm configure load update - <<-END
+		primitive job ocf:pacemaker:Dummy op monitor interval=1s \
+		  meta allow-migrate=true migration-threshold=1 resource-stickiness=100 failure-timeout=600s
+		location job-home job 50: a
+		location job-not-on-c job -inf: c
+	END
+	lab wait-idle
+	relevo move job b --yes
+	lab run b rm /var/run/Dummy-job.state
+	until_true 30 job_started a
+	lab wait-idle
+	started=$(job_started a)
+	relevo start job
+	has_no_failure
+	lab wait-idle
+	[ "$(job_started a)" = "$started" ]
+	lab run c cibadmin --modify --scope status --xml-text "<lrm id='1'><lrm_resources><lrm_resource id='job'>
+		<lrm_rsc_op id='job_migrate_to_0' operation_key='job_migrate_to_0' operation='migrate_to' interval='0'
+		on_node='a' migrate_source='a' migrate_target='b' call-id='999' rc-code='1' op-status='0' transition-key='$key'
+		transition-magic='0:1;$key' last-rc-change='$((EPOCHSECONDS - 900))' exec-time='890000'/>
+		</lrm_resource></lrm_resources></lrm>"
+	run -1 relevo status
+	[[ $output == *'job: not monitored'* ]] || fail "$output"
+	relevo start job
+	run relevo status
+	[[ $output != *'! job'* && $(job_started a) == "$started" ]] || fail "$output"
+	relevo stop job
+	lab run c crm configure delete job
+}
+
 @test "what would have no effect, or would boot half-restored disks, is refused without a change" {
 	relevo stop web --force
-	for row in "nothing:no service 'nothing'" "a:that is a node" "fencing:fence device"; do
+	for row in "nothing:no service 'nothing'" "a:that is a node"; do
 		run -2 relevo start "${row%%:*}"
 		[[ $output == *"${row#*:}"* ]]
 	done
+	run -2 relevo stop fencing
+	[[ $output == *"fence device"* ]]
+	run -0 relevo start fencing
 	while IFS='|' read -r words constraint; do
 		lab run c cibadmin --create --scope constraints --xml-text "$constraint" </dev/null
 		run -2 relevo start web

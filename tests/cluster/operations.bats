@@ -128,8 +128,7 @@ both_have() { # WORD DRBD-RESOURCE...
 	run -2 on $B relevo recover web-01 $SLOW </dev/null
 	[[ $output == *"$A: web-01 runs here"*"$B: web-01 is stopped here"*"web-01 would lose 4 KiB"*"The data on $A will be kept"* ]] || fail "$output"
 	relevo recover web-01 --keep=$A
-	run -0 on $A crm_mon -1 </dev/null
-	[[ $output != *"split brain"* ]] || fail "$output"
+	until_true 60 eval '! on $A cibadmin --query </dev/null | grep -q "1 split-brain"'
 	both_have from-$A web-01
 	settle
 	[ "$(record $A web-01 | cut -d' ' -f2)" = "$boots" ]

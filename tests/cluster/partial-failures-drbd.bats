@@ -114,8 +114,7 @@ both_vms_leave() { # PATTERN
 	is_reported g1
 	holds_until 60 nobody_is_fenced
 	repair
-	on "$(other "$host")" 'drbdadm adjust g1'
-	on c "crm_resource --cleanup --resource g1-mirror --node $host"
+	on "$host" 'relevo recover g1 --yes --timeout=60s'
 	is_back g1
 	no_write_is_lost g1
 	stays g2

@@ -67,3 +67,21 @@ is_in_sync() {
 	run -1 has_damage a
 	run -1 has_damage b
 }
+
+is_degraded() {
+	on a 'cibadmin --query' | grep -q "mirror-web-state.*$1"
+}
+
+@test "relevo recover attaches a disk that DRBD has detached, and the VM keeps running" {
+	local host pid
+	lab run a relevo start web --timeout=60s </dev/null
+	host=$(on a 'crm_resource --quiet --locate --resource web')
+	pid=$(on "$host" 'cat /run/libvirt/qemu/web.pid')
+	on "$([ "$host" = a ] && echo b || echo a)" 'drbdadm detach web'
+	until_true 90 is_degraded '[ "]bad-disk'
+	relevo_on a recover web
+	until_true 90 is_in_sync
+	until_true 90 eval '! is_degraded 1'
+	run -2 relevo_on a recover web
+	[ "$(on "$host" 'cat /run/libvirt/qemu/web.pid')" = "$pid" ]
+}

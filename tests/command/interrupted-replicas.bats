@@ -22,7 +22,7 @@ recovers_once() {
 	# connection, and by none after it.
 	gave_up 'a r0 discard' 'a r0 discard'
 	[ "$(head -n1 r0/a.0)" = b ]
-	grep r0-clone cleanups
+	grep 'fail-count-web#start' cleanups
 	run -1 grep -E 'relevo-(recover|unfinished)' cib.xml
 }
 

@@ -127,7 +127,6 @@ write_cib() { # META-ATTRIBUTE of the mirror, ATTRIBUTE...
 	refused "--rate must be at least 1M" verify --rate=50
 	refused "--overwrite needs the name" verify --overwrite=kvm-01
 	refused "either the NAME" recover
-	refused "--yes needs --keep" recover web --yes
 	refused "needs an absolute path" backup --all backups
 	refused "takes only DIRECTORY" backup --all web /srv
 	write_cib "1 1 equal 0"
@@ -139,7 +138,7 @@ write_cib() { # META-ATTRIBUTE of the mirror, ATTRIBUTE...
 	refused "nothing to repair" verify web --overwrite=kvm-01 --print
 	write_cib "1 1 unreadable 0 kvm-02"
 	refused "up only on 'kvm-01'" verify web --overwrite=kvm-01 --print
-	refused "has no split brain" recover r0 --print
+	refused "has no split brain" recover r0 --keep=kvm-01 --print
 	refused "is a member of the cluster" recover --without=kvm-01 --print
 	refused "no node 'kvm-2'" recover --without=kvm-2 --print
 }

@@ -236,7 +236,8 @@ proposes() { # KEPT DISCARDED
 	run -2 relevo recover web --keep=a --yes
 	relevo recover web --keep=b --yes
 	gave_up 'a r0 discard'
-	grep r0-clone cleanups
+	grep 'fail-count-web#start' cleanups
+	run -1 grep -e --cleanup cleanups
 	left_nothing
 	run -2 relevo recover web --keep=b --yes
 }

@@ -40,7 +40,7 @@ add_unlinked() { # RESOURCE
 	relevo recover --without=b --yes
 	[ "$(<accepted)" = 'a --accept r0' ]
 	[ "$(cat r?/role-changes | xargs)" = 'a primary a secondary' ]
-	[ "$(<cleanups)" = '--cleanup --resource web --node a' ]
+	[ "$(<cleanups)" = '--node a --name fail-count-web#start_0 --delete' ]
 	hostname b
 	run -0 relevo recover --without=a --print
 	output_has 'relevo_replicas_accept web'
@@ -80,7 +80,7 @@ add_unlinked() { # RESOURCE
 	hostname b
 	echo 00000000000000A0 >r0/a.bitmap
 	run -2 relevo recover --without=a --yes
-	output_has 'drbdadm attach r0'
+	output_has 'relevo recover r0'
 	touch r0/a.unreadable
 	run -0 relevo recover --without=a --yes
 	output_has 'cannot be examined'

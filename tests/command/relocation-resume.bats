@@ -208,7 +208,9 @@ survives_each_kill() { # LEAST-CHANGES MOVES WORD...
 	sed -i "0,/<lrm_rsc_op id=.web_last_0.*operation=.start.*/s||&$record|" cib.xml
 	[[ $(crm_simulate --xml-file cib.xml --run) != *Recover* ]]
 	run -1 relevo status --timeout=60s
-	[[ $output == *"! web: not monitored since"*"may run on b"*--refresh* ]] || fail "$output"
+	[[ $output == *"! web: not monitored since"*"may run on b"* ]] || fail "$output"
+	run -1 relevo status --json --timeout=60s
+	[[ $output == *'"command":"relevo start web"'* ]] || fail "$output"
 	crm_attribute --node a --lifetime reboot --name 'last-failure-web#migrate_to_0' --update "$EPOCHSECONDS"
 	crm_attribute --node a --lifetime reboot --name 'fail-count-web#migrate_to_0' --update 1
 	[[ $(crm_simulate --xml-file cib.xml --run) == *Recover* ]]

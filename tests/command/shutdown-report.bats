@@ -156,14 +156,14 @@ warned_of() { # PATTERN...: one for each warning
 	grep '^! db: .*waits for b.*out of date' <<<"$output"
 	output_has 'recover --without=b'
 	run -0 relevo recover --without=b --print
-	output_has 'relevo_replicas_accept web' '--cleanup --resource web' 'db: stays stopped'
-	run -1 grep -E 'accept db|--cleanup --node|--cleanup .*(db|clone)' <<<"$output"
+	output_has 'relevo_replicas_accept web' 'fail-count-web#start' 'db: stays stopped'
+	run -1 grep -E 'accept db|--cleanup|fail-count-.*db' <<<"$output"
 	record_handler_calls
 	rm bin/drbdadm
 	# shellcheck disable=SC2016 # for the stand-in's shell
 	stand_in drbdadm 'case $1 in dstate) echo UpToDate/DUnknown ;; esac'
 	run -1 relevo recover --without=b --yes
-	grep -e '--resource web' cleanups
+	grep fail-count-web cleanups
 	set_meta web target-role Stopped
 	run -1 relevo status --json
 	[[ $output != *recover* ]] || fail "$output"
@@ -202,7 +202,7 @@ warned_of() { # PATTERN...: one for each warning
 	stand_in change "cd $WORK; if mkdir \"seen \$*\" 2>/dev/null; then kill -KILL \$(cat pid); exit 1; fi; echo \"\$*\" >>changes"
 	stand_in stonith_admin "[ \"\$1\" = --confirm ] && change \"\$@\" &&
 		sed -i \"s/join='down' expected='member'/join='down' expected='down'/\" $WORK/cib.xml"
-	stand_in crm_resource 'change "$@"'
+	stand_in attrd_updater 'case $* in *fail-count-*) change "$@" ;; *) exit 78 ;; esac'
 	stand_in corosync-quorumtool 'echo "Quorate: Yes"'
 	record_handler_calls
 	rm bin/drbdadm
@@ -215,8 +215,8 @@ warned_of() { # PATTERN...: one for each warning
 	done
 	[ "$status $kills" = '0 3' ] || fail "$status $kills: $output"
 	[ "$(grep -c -e --confirm changes)" = 1 ]
-	grep -e '--cleanup --resource web' changes
-	grep -e '--cleanup --resource db' changes
+	grep fail-count-web changes
+	grep fail-count-db changes
 }
 
 @test "no host, which may switch off the UPS, powers off while a member without ssh still runs Pacemaker" {

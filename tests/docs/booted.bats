@@ -71,7 +71,6 @@ teardown_file() {
 	step 5 "" "relevo move"
 	until_true 60 runs_on a web-01
 	same_boots "$boot"$'\n'"$other" g1 g3
-	on a "crm_resource --cleanup"
 }
 
 @test "a site is lost with its BMC: its VM boots at the other site, which is not reset" {

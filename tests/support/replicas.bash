@@ -33,7 +33,8 @@ setup() {
 		CIB_file=$WORK/cib.xml exec /usr/sbin/crm_resource \"\$@\""
 	# shellcheck disable=SC2016 # for the stand-in's shell
 	stand_in crm_node 'case $1 in -q | --quorum) echo 1 ;; *) uname -n ;; esac'
-	stand_in attrd_updater 'exit 78' # there is no such attribute
+	stand_in attrd_updater "case \$* in *fail-count-* | *last-failure-*) echo \"\$*\" >>$WORK/cleanups; exit ;; esac
+		exit 78" # there is no such attribute
 	for tool in lvs vgs modinfo; do
 		stand_in $tool :
 	done

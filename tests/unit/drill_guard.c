@@ -52,7 +52,7 @@ static const struct row {
 	{ "sspsppp", "resource 'web' is blocked",
 		.web = "<group id='g'>" WEB("blocked='true'") "</group>" },
 	{ "sspsppp", "web: is unmanaged", .web = WEB("managed='false'") },
-	{ "sspsppp", "it's gone", .state = HISTORY(FAILED("10000", "1")) },
+	{ "ssppppp", "it's gone", .state = HISTORY(FAILED("10000", "1")) },
 	{ "ppppppp", "", .state = HISTORY(FAILED("0", "5")) },
 	{ "sspswwp", "m1: is degraded on a: it's so now",
 		.state = HISTORY(DEGRADED MONITOR("190")) },

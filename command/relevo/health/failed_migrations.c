@@ -7,6 +7,7 @@
 #include "cluster/cluster_state.h"
 #include "cluster/history.h"
 #include "health/problem.h"
+#include "health/resource_problems.h"
 
 #define FAILURE_FORMAT "a live migration failed on %s at %s, which forces a restart%s%s"
 
@@ -70,13 +71,13 @@ static void find_ignored_failures(struct finder *finder, long long now)
 			(one = next_failure(cluster, i, one, now, FAILURE_IGNORED));) {
 			const char *id = xml_get(one->parent, "id");
 
-			set_advice(finder, "This checks where it runs, and restarts its monitor.",
-				"crm_resource", "--refresh", "--resource", id, NULL);
+			advise_cleanup(
+				finder, "This checks where it runs, and restarts its monitor.", id);
 			report_problem(finder, PROBLEM_MIGRATION_FAILED,
 				about_resource_on(id, node_set_of(i)),
-				"not monitored since a live migration failed on %s at %s, and may run on %s (crm_resource --refresh --resource %s)",
+				"not monitored since a live migration failed on %s at %s, and may run on %s",
 				cluster->node[i].name, problem_time(read_end(one), when),
-				xml_get(one, "migrate_target"), id);
+				xml_get(one, "migrate_target"));
 		}
 }
 
@@ -91,10 +92,9 @@ void find_failed_migrations(struct finder *finder, long long now)
 			const char *id = xml_get(one->parent, "id"),
 				   *reason = xml_get(one, "exit-reason");
 
-			set_advice(finder,
+			advise_cleanup(finder,
 				"The system log of that node shows why. This clears the failure.",
-				"crm_resource", "--cleanup", "--resource", id, "--node",
-				cluster->node[i].name, NULL);
+				id);
 			report_problem(finder, PROBLEM_MIGRATION_FAILED,
 				about_resource_on(id, node_set_of(i)), FAILURE_FORMAT,
 				cluster->node[i].name, problem_time(read_end(one), when),

@@ -203,6 +203,23 @@ static bool is_degraded_by_host(const struct scope *scope, const struct problem 
 				       &cluster->service[service], false);
 }
 
+/* True for the failure of a service that runs again, on that node or on one that is not drained. */
+static bool has_recovered(const struct scope *scope, const struct problem *problem)
+{
+	int number = problem->code == PROBLEM_ACTION_FAILED
+			     ? cluster_service_of(scope->cluster, problem->resource)
+			     : -1;
+	const struct cluster_service *service;
+
+	if (number < 0)
+		return false;
+	service = &scope->cluster->service[number];
+	if (node_set_overlaps(service->on, problem->nodes))
+		return true;
+	return !service->clone && (node_set_any(service->on) || !service->wanted) &&
+	       !node_set_overlaps(service->on, scope->nodes);
+}
+
 static enum preflight_verdict judge_problem(
 	const struct scope *scope, const struct problem *problem)
 {
@@ -211,6 +228,8 @@ static enum preflight_verdict judge_problem(
 	enum preflight_verdict verdict = VERDICT_PASS;
 
 	if (scope->action == ACTION_FAILBACK && is_degraded_by_host(scope, problem))
+		rule.others = VERDICT_PASS;
+	if (scope->action == ACTION_DRAIN && has_recovered(scope, problem))
 		rule.others = VERDICT_PASS;
 	if (is_everywhere || node_set_overlaps(problem->nodes, scope->nodes))
 		verdict = rule.own;

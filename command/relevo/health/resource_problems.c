@@ -16,6 +16,21 @@ void advise_resync(struct finder *finder, const char *host)
 		"ssh", host, "drbdadm", "status", NULL);
 }
 
+void advise_cleanup(struct finder *finder, const char *advice, const char *id)
+{
+	const xmlNode *primitive = cib_find_primitive(finder->query->cluster.cib, id);
+	const char *role = primitive ? cib_meta(primitive, "target-role") : NULL;
+
+	/* A role that is set on the primitive would override that of its clone. */
+	if (primitive && cib_clone(primitive))
+		id = xml_get(cib_clone(primitive), "id");
+	if (role && strcasecmp(role, "Stopped") == 0)
+		set_advice(finder, "This clears the failure, and leaves it stopped.", "relevo",
+			"stop", id, NULL);
+	else
+		set_advice(finder, advice, "relevo", "start", id, NULL);
+}
+
 /* Points to DRBD's status for a DRBD resource, and to the agent's monitor for any other. */
 static void advise_degraded(
 	struct finder *finder, const struct cluster_service *service, int node, const char *id)
@@ -32,10 +47,16 @@ static void advise_degraded(
 			"relevo", "recover", cluster->mirror[service->drbd].resource, NULL);
 	else if (replica_resync_progress(cluster, service->drbd))
 		advise_resync(finder, host);
+	else if (node_set_count(node_set_and(service_nodes(service), cluster_members(cluster))) <
+			 2 &&
+		 !failed_disk_is_published(
+			 cluster->cib, host, cluster->mirror[service->drbd].resource))
+		set_advice(finder,
+			"Bring the other replica back: DRBD then reconnects automatically.", NULL);
 	else
 		set_advice(finder,
-			"If the other node or the link is down, fix that first: DRBD then reconnects automatically. This shows DRBD's state.",
-			"ssh", host, "drbdadm", "status", NULL);
+			"Repair the link or the disk first. If DRBD then stays degraded, this attaches the disk and connects the replicas.",
+			"relevo", "recover", cluster->mirror[service->drbd].resource, NULL);
 }
 
 static void find_degraded(struct finder *finder, const struct cluster_service *service)
@@ -170,10 +191,9 @@ void find_failed_actions(struct finder *finder)
 			char when[PROBLEM_TIME_MAX];
 
 			problem_time((time_t)atoll(xml_get(one, "last-rc-change")), when);
-			set_advice(finder,
+			advise_cleanup(finder,
 				"After the cause is fixed, this clears the failure so that the cluster tries again.",
-				"crm_resource", "--cleanup", "--resource",
-				xml_get(one->parent, "id"), "--node", cluster->node[i].name, NULL);
+				xml_get(one->parent, "id"));
 			report_problem(finder, classify_failure(one),
 				about_resource_on(xml_get(one->parent, "id"), node_set_of(i)),
 				"%s failed on %s at %s: %s", xml_get(one, "operation"),

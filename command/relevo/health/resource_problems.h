@@ -18,4 +18,7 @@ void advise_resync(struct finder *finder, const char *host);
 /* The exit reason of a failed action, or the meaning of its exit code. */
 const char *explain_failure(const xmlNode *record);
 
+/* Sets the command that clears the failures of this primitive as the remedy. */
+void advise_cleanup(struct finder *finder, const char *advice, const char *id);
+
 #endif

@@ -17,6 +17,7 @@ struct role_change {
 	const char *name;
 	struct words resources;  /* whose target-role changes */
 	struct words primitives; /* all that are in them */
+	struct words cleaned;    /* those, and their DRBD resources, after the check */
 	bool is_active;          /* some part of it ran at the last check */
 	bool needs_cleanup;      /* it did not run then, and had failures */
 	bool is_confirmed;       /* the caller may set it: the check does not ask */

@@ -2,8 +2,6 @@
 /* target_role: the scheduler predicts the result before the role is written. */
 #include "relocate/target_role.h"
 
-#include <poll.h>
-
 #include "balancing/served.h"
 #include "base/xml_index.h"
 #include "cli/common.h"
@@ -21,8 +19,7 @@
 #include "relocate/fencing_risk.h"
 #include "relocate/role_wait.h"
 #include "relocate/start_guard.h"
-
-#define POLL_MS 100
+#include "remote/cleanup_steps.h"
 
 #define SERVICES_HINT "relevo status lists the services"
 
@@ -30,6 +27,8 @@ static const xmlNode *find_resource(const xmlNode *cib, const char *id)
 {
 	const xmlNode *top = cib_find_top(cib, id);
 
+	if (!top && cib_find_mirror(cib, id))
+		return cib_top(cib_find_mirror(cib, id));
 	if (!top || xml_is(top, "id", id))
 		return top;
 	if (cib_find_primitive(cib, id))
@@ -44,7 +43,7 @@ static void add_resource(struct role_change *change, const xmlNode *resource)
 		words_add(&change->primitives, arena_printf("%s", xml_get(part, "id")));
 }
 
-static enum exit_code find_service(struct role_change *change)
+static enum exit_code find_service(struct role_change *change, bool is_start)
 {
 	const xmlNode *cib = role_cib(change), *resource = find_resource(cib, change->name);
 	struct served served;
@@ -63,12 +62,13 @@ static enum exit_code find_service(struct role_change *change)
 				? "that is a node, for which there are relevo drain and relevo shutdown"
 				: SERVICES_HINT,
 			"the cluster has no service '%s'", change->name);
-	if (cib_is_agent(cib_find_primitive(cib, change->primitives.word[0]), fence_agents))
+	if (!is_start &&
+		cib_is_agent(cib_find_primitive(cib, change->primitives.word[0]), fence_agents))
 		return cli_error(0, SERVICES_HINT, "'%s' is a fence device", change->name);
 	return EXIT_OK;
 }
 
-enum exit_code role_change_begin(struct role_change *ret, const char *name)
+static enum exit_code begin_change(struct role_change *ret, const char *name, bool is_start)
 {
 	*ret = (struct role_change){ .name = name };
 	if (session_require_live() != EXIT_OK)
@@ -77,10 +77,16 @@ enum exit_code role_change_begin(struct role_change *ret, const char *name)
 	if (!ret->cib)
 		return session_refuse();
 	ret->name = vm_spell(role_cib(ret), name);
-	if (find_service(ret) != EXIT_OK || fitness_require_quorum(role_cib(ret)) != EXIT_OK)
+	if (find_service(ret, is_start) != EXIT_OK ||
+		fitness_require_quorum(role_cib(ret)) != EXIT_OK)
 		return EXIT_REFUSED;
 	ret->restart = operation_new(ret->cib, "vm", ret->name, "restart");
 	return EXIT_OK;
+}
+
+enum exit_code role_change_begin(struct role_change *ret, const char *name)
+{
+	return begin_change(ret, name, false);
 }
 
 void role_change_free(struct role_change *change)
@@ -166,71 +172,6 @@ static struct words list_interrupted(
 	return names;
 }
 
-/* True for a fail count of the service, which is named like "fail-count-web#start_0". */
-static bool is_fail_count(const struct role_change *change, const xmlNode *pair)
-{
-	static const char prefix[] = "fail-count-";
-	const char *name = xml_get(pair, "name");
-
-	if (strncmp(name, prefix, strlen(prefix)) != 0)
-		return false;
-	name += strlen(prefix);
-	return words_contain(
-		&change->primitives, arena_printf("%.*s", (int)strcspn(name, "#:"), name));
-}
-
-/* Makes a copy of the CIB look as it will after a cleanup. */
-static void forget_failures(const struct role_change *change, xmlNode *element)
-{
-	for (xmlNode *child = xml_child(element, NULL), *next; child; child = next) {
-		next = xml_next(child, NULL);
-		if ((xml_named(child, "nvpair") && is_fail_count(change, child)) ||
-			(xml_named(child, "lrm_resource") &&
-				words_contain(&change->primitives, xml_get(child, "id"))))
-			xml_remove(child);
-		else
-			forget_failures(change, child);
-	}
-}
-
-static bool has_fail_count(const struct role_change *change)
-{
-	xml_each (state, xml_child(role_cib(change), "status"), "node_state")
-		xml_each (set, xml_child(state, "transient_attributes"), "instance_attributes")
-			xml_each (pair, set, "nvpair")
-				if (is_fail_count(change, pair))
-					return true;
-	return false;
-}
-
-/*
- * After a failed start, Pacemaker does not try that node again until the failure is cleared. The
- * fail counts go a moment after the command. 0, or -errno and the reason.
- */
-static int clear_failures(struct role_change *change, char why[REASON_MAX])
-{
-	struct deadline settling;
-	int r = 0;
-
-	cli_report(change->name, "clearing its failures: %s", role_describe_failures(change));
-	for (int i = 0; i < change->resources.count && r == 0; i++) {
-		session_within(role_options.limit);
-
-		r = cluster_change_config((const char *[]){ "crm_resource", "--cleanup",
-						  "--resource", change->resources.word[i], NULL },
-			why);
-	}
-	settling = deadline_in(cli_options.timeout);
-	while (r == 0 && has_fail_count(change) && deadline_left(&settling) > 0) {
-		xmlDoc *reply = NULL;
-
-		poll(NULL, 0, POLL_MS);
-		r = role_read_cluster(change, &reply, why);
-		xmlFreeDoc(reply);
-	}
-	return r;
-}
-
 /* A resource that the primitive is ordered after, and that is stopped on purpose; or NULL. */
 static const char *find_stopped_dependency(const struct role_change *change, const char *id)
 {
@@ -298,8 +239,8 @@ static enum exit_code check_prediction(struct role_change *change, const xmlDoc 
 	const char *straggler = NULL;
 	bool answers, stays_down = false;
 
-	if (runs && change->needs_cleanup)
-		forget_failures(change, xml_child(xmlDocGetRootElement(cib), "status"));
+	if (runs)
+		cleanup_simulate(xmlDocGetRootElement(cib), &change->cleaned);
 	answers = scheduler_settle(cib, &after, &final_cib);
 	if (answers) {
 		straggler = role_find_straggler(change, scheduler_final_status(after), runs);
@@ -356,12 +297,29 @@ enum exit_code role_change_check_managed(struct role_change *change)
 	return code;
 }
 
+/* A VM cannot start while its DRBD resources are kept down by their failures. */
+static void list_cleaned(struct role_change *change, const xmlNode *status)
+{
+	struct cluster_state *cluster = arena_alloc(sizeof(*cluster));
+	bool is_read = cluster_state_read(cluster, role_cib(change), status, "") == 0;
+
+	for (int i = 0; i < change->primitives.count; i++) {
+		int number = is_read ? cluster_service_of(cluster, change->primitives.word[i]) : -1;
+
+		words_add_once(&change->cleaned, change->primitives.word[i]);
+		if (number >= 0)
+			cleanup_add_service(&change->cleaned, cluster, &cluster->service[number]);
+	}
+	cluster_state_free(cluster);
+}
+
 enum exit_code role_change_check(struct role_change *change, bool runs)
 {
 	xmlDoc *reply = NULL;
 	enum exit_code code = read_managed(change, &reply);
 
 	if (code == EXIT_OK) {
+		list_cleaned(change, scheduler_status(reply));
 		change->is_active = role_find_straggler(change, scheduler_status(reply), false);
 		change->needs_cleanup =
 			role_find_straggler(change, scheduler_status(reply), true) &&
@@ -394,11 +352,14 @@ static int write_role(const struct role_change *change, bool runs, char why[REAS
 enum exit_code role_change_request(struct role_change *change, bool runs)
 {
 	char why[REASON_MAX];
-	int r = runs && change->needs_cleanup ? clear_failures(change, why) : 0;
+	int r = runs ? cleanup_run(&change->cleaned, why) : 0;
 
-	if (r == 0)
+	if (r >= 0)
 		r = write_role(change, runs, why);
-	if (r == 0)
+	/* Otherwise only a start could clear the failures of a service that is to stay stopped. */
+	if (r == 0 && !runs && !change->is_active)
+		r = cleanup_run(&change->cleaned, why);
+	if (r >= 0)
 		return EXIT_OK;
 	cli_error(0, cluster_hint(r), "cannot %s '%s': %s", runs ? "start" : "stop", change->name,
 		why);
@@ -408,7 +369,7 @@ enum exit_code role_change_request(struct role_change *change, bool runs)
 enum exit_code role_change_run(const char *name, bool runs)
 {
 	struct role_change change;
-	enum exit_code code = role_change_begin(&change, name);
+	enum exit_code code = begin_change(&change, name, runs);
 
 	if (code == EXIT_OK && runs)
 		code = start_guard_delete_stale_bans(role_cib(&change), &change.primitives);

@@ -46,7 +46,7 @@ enum exit_code role_change_check(struct role_change *change, bool runs);
 /* The part of that check that refuses a service in maintenance. */
 enum exit_code role_change_check_managed(struct role_change *change);
 
-/* Writes the role. For a start, it first clears the failures that keep the service stopped. */
+/* Writes the role. For a start, it first clears the failures of the service. */
 enum exit_code role_change_request(struct role_change *change, bool runs);
 
 /* All steps of relevo start or relevo stop. */

@@ -193,6 +193,7 @@ static enum exit_code check_state(const struct replica_request *request, const c
 			arena_printf("'%s' cannot have a snapshot now: ", request->subject),
 			"wait until its replicas are in sync");
 	case REPLICA_RESUME_VOLUME:
+	case REPLICA_ATTACH:
 		return check_uptodate(resource, host, state);
 	case REPLICA_REPAIR: /* before the comparison, a repair is only announced or printed */
 		return request->is_compared && !(state && state->client)
@@ -305,6 +306,7 @@ static bool needs_reading(const struct replica_request *request, const char *res
 	case REPLICA_RESUME_HOST:
 	case REPLICA_RESUME_VOLUME:
 	case REPLICA_JOIN:
+	case REPLICA_ATTACH:
 		return true;
 	case REPLICA_RECOVER:
 		return !is_connected(request, resource);

@@ -28,6 +28,7 @@ enum replica_purpose {
 	REPLICA_MOVE_VOLUME,   /* the other replica is recreated on other volumes */
 	REPLICA_RESUME_VOLUME, /* the same, after an interruption */
 	REPLICA_JOIN,          /* a joining host gets new disks */
+	REPLICA_ATTACH,        /* a repaired disk is attached, and receives what it has missed */
 	REPLICA_RECOVER,       /* the other side of a split brain is discarded */
 	REPLICA_REPAIR,   /* the user has chosen one of the differing replicas as the bad one */
 	REPLICA_KEEP,     /* the other replica is deleted with its VM */

@@ -28,6 +28,7 @@
 #include "relocate/relocation_record.h"
 #include "relocate/service_moves.h"
 #include "relocate/timed_constraints.h"
+#include "remote/cleanup_steps.h"
 #include "verbs/subcommands.h"
 
 #define POLL_MS 2000
@@ -46,7 +47,7 @@ static const struct param rows[] = {
 		.flag = &options.home,
 		.fallback = "false",
 		.summary =
-			"Fail back: move the service, or all services, to the node that their location constraints prefer.",
+			"Fail back: move the service, or all services, to the node that their location constraints prefer, and clear their failures.",
 	},
 	{
 		.name = "yes",
@@ -458,6 +459,29 @@ static void describe_moves(const struct move *move, const struct service_moves *
 	}
 }
 
+/*
+ * The primitives whose failures a failback clears. A service that does not run is left to relevo
+ * start, and so is one that was not named.
+ */
+static const struct words *list_cleaned(const struct move *move)
+{
+	const struct cluster_state *state = &move->query.cluster;
+	struct words *primitives = arena_alloc(sizeof(*primitives));
+
+	for (int i = 0; i < state->services && options.home; i++) {
+		const struct cluster_service *service = &state->service[i];
+
+		if (service->managed && node_set_any(service->on) &&
+			(!move->name || move->target[i] >= 0 ||
+				cib_has(service->resource, move->name)))
+			cleanup_add_service(primitives, state, service);
+	}
+	cib_each_of_agent (device, state->cib, fence_agents)
+		if (!move->name)
+			words_add_once(primitives, xml_get(device, "id"));
+	return primitives;
+}
+
 /* Predicts what the cluster will do with the constraints, and after their removal. */
 static enum exit_code make_plan(struct move *move)
 {
@@ -471,6 +495,7 @@ static enum exit_code make_plan(struct move *move)
 	set_targets(move, &move->record.services);
 	relocate_set_failback_times(&move->run);
 	timed_constraints_strip(cib);
+	cleanup_simulate(xmlDocGetRootElement(cib), list_cleaned(move));
 	timed_constraints_add(&move->run.constraints, &move->record.services, cib);
 	if (to && scheduler_final_cib(cib, &final_cib, why) == 0)
 		timed_constraints_strip(arena_own_xml(final_cib));
@@ -537,10 +562,18 @@ static enum exit_code move_services(struct move *move)
 static enum exit_code execute_move(struct move *move)
 {
 	enum exit_code code = confirm_plan(move);
-	int skipped = code == EXIT_OK ? report_skipped(move) : 0;
+	char why[REASON_MAX];
+	int skipped, r = code == EXIT_OK && options.home ? cleanup_run(list_cleaned(move), why) : 0;
 
+	if (r < 0) {
+		cli_error(0, cluster_hint(r), "cannot clear the failures: %s", why);
+		return EXIT_PROBLEM;
+	}
+	if (r > 0) /* the cluster probes, and may move services by itself */
+		code = confirm_plan(move);
 	if (code != EXIT_OK)
 		return code;
+	skipped = report_skipped(move);
 	move->run.cib = move->query.cluster.cib->doc;
 	if (move->count)
 		code = move_services(move);

@@ -21,9 +21,10 @@ const struct subcommand start_subcommand = {
 	.operands = "SERVICE",
 	.least = 1,
 	.most = 1,
-	.summary = "Start a VM or another service",
-	.text = "Has the cluster start the service, waits until it runs, and prints where. If "
-		"earlier starts have failed, these failures are cleared first. The command refuses "
+	.summary = "Start a VM or another service, and clear its failures",
+	.text = "Has the cluster start the service, waits until it runs, and prints where. It first "
+		"clears the failures of the service and of its DRBD resources, without interrupting "
+		"what runs. So it also serves for a running VM, or a fence device. The command refuses "
 		"a service that no node can run, and a VM whose restore or removal is unfinished.",
 	.arguments = argument_help,
 	.examples = "relevo start web\n",

@@ -125,9 +125,24 @@ relevo_replica_reconnect() (
 		relevo_fail "$1 does not connect: check the replication link, and read the kernel's log"
 )
 
+# CONNECTION: the mirror agent may do the same at this moment.
+relevo_replica_connect() (
+	! drbdadm cstate "$1" | grep -q StandAlone || drbdadm connect "$1" || :
+)
+
+# RESOURCE HOST: attaches the volumes that have lost their disks, with the metadata that is on them.
+relevo_replica_attach() (
+	minors=$(drbdadm sh-minor "$1")
+	for minor in $minors; do
+		drbdadm dstate "minor-$minor" | grep -q ^Diskless || continue
+		output=$(drbdadm attach "minor-$minor" 2>&1 </dev/null) ||
+			relevo_fail "cannot attach $1: $(printf '%s\n' "$output" | head -n 1) (for a new disk, run relevo join $2 on the other host)"
+	done
+)
+
 # CONNECTION
 relevo_replica_try_connect() (
-	! drbdadm cstate "$1" | grep -q StandAlone || drbdadm connect "$1" || :
+	relevo_replica_connect "$1"
 	relevo_replica_is_connected "$1"
 )
 
@@ -149,7 +164,7 @@ relevo_replicas_check_not_ahead() (
 			case $state in
 			UpToDate/Outdated*) relevo_fail "$resource has continued alone: $hint" ;;
 			UpToDate/* | Consistent/*) ;;
-			*) hint="let the cluster start it there, or run drbdadm attach $resource there" ;;
+			*) hint="repair its disk, and run relevo recover $resource" ;;
 			esac
 			[ -n "$uuids" ] || unknown=" $resource"
 			! printf '%s\n' "$uuids" | cut -s -d: -f2 | grep -q '[^0]' ||

@@ -37,6 +37,7 @@
 #include "relocate/relocation_record.h"
 #include "relocate/service_moves.h"
 #include "relocate/timed_constraints.h"
+#include "remote/cleanup_steps.h"
 #include "verbs/drain/drain_scores.h"
 
 #define AVOIDER_PENALTY 1000 /* as much as relevo add gives to VMs that are kept apart */
@@ -627,6 +628,20 @@ static bool has_any_left(const struct relocation *relocation)
 	return false;
 }
 
+/* A probe after the reboot may have failed, because the VM's definition or disk came only later. */
+static void clear_local_failures(const struct relocation *relocation)
+{
+	struct words ids = { 0 };
+	char why[REASON_MAX];
+
+	for (const struct drained_resource *vm = activities_drained(relocation->cib);
+		(vm = find_banned(relocation, vm)); vm = vm->next)
+		words_add(&ids, vm->id);
+	if (cleanup_run(&ids, why) < 0)
+		cli_report("warning", "cannot clear the failures of the VMs without failover: %s",
+			why);
+}
+
 static enum exit_code end_drain(struct relocation *relocation, enum drain_action action)
 {
 	const char *name = relocation->record->name;
@@ -639,6 +654,7 @@ static enum exit_code end_drain(struct relocation *relocation, enum drain_action
 		cli_print_line(stdout, "%s is not drained", name);
 		return EXIT_OK;
 	}
+	clear_local_failures(relocation);
 	/* These VMs are down, and must not wait for a resync or for another host to return. */
 	if (waits && write_constraints(relocation, add_releases, why) < 0)
 		cli_error(0, NULL, "the VMs without failover wait for the failback: %s", why);

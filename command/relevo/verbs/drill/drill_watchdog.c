@@ -12,6 +12,7 @@
 #include "fencing/sbd_config.h"
 #include "relocate/relocation.h"
 #include "relocate/relocation_fencing.h"
+#include "remote/cleanup_steps.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
 
@@ -20,9 +21,9 @@
 #define SLACK_MS 2000 /* sbd feeds the watchdog once a second, and output arrives with a delay */
 
 static struct {
-	char boot_id[40];        /* of the node before the drill */
-	struct words hidden;     /* the addresses of the node's fence devices */
-	struct commands cleanup; /* clear the failed monitors of those devices */
+	char boot_id[40];     /* of the node before the drill */
+	struct words hidden;  /* the addresses of the node's fence devices */
+	struct words devices; /* the ids of those devices */
 } drill;
 
 static char *call_host(
@@ -168,7 +169,7 @@ static enum exit_code check_blackout(struct relocation *relocation)
 				"cannot make fence device '%s' unreachable: it has no parameter ip",
 				id);
 		words_add(&drill.hidden, address);
-		shell_add(&drill.cleanup, "crm_resource --cleanup --resource %s", id);
+		words_add(&drill.devices, id);
 	}
 	if (code == EXIT_OK && !call_other_nodes(relocation,
 				       shell_command(SCRIPT " can-hide %p", &drill.hidden), why))
@@ -224,7 +225,8 @@ static void verify_blackout(struct relocation *relocation)
 {
 	char why[REASON_MAX];
 
-	free(call_host(relocation, relocation->record->from, drill.cleanup, why));
+	if (cleanup_run(&drill.devices, why) < 0)
+		cli_report("warning", "cannot clear the failures of the fence devices: %s", why);
 	verify_reset(relocation);
 }
 

@@ -15,6 +15,7 @@
 #include "guest/drbd/drbd_create.h"
 #include "guest/drbd/drbd_edit.h"
 #include "guest/guest_groups.h"
+#include "remote/cleanup_steps.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
 #include "remote/reply.h"
@@ -424,6 +425,26 @@ static void plan_volumes(struct join *join)
 		step->done = shell_command("relevo_runs_new_conf");
 }
 
+static void plan_cleanup(struct join *join)
+{
+	const xmlNode *cib = xmlDocGetRootElement(join->cib);
+	struct words ids = { 0 };
+	struct commands commands;
+
+	cib_each_primitive (primitive, cib)
+		words_add(&ids, xml_get(primitive, "id"));
+	commands = cleanup_failures(cib, &ids, join->joining->name);
+	for (int i = 0; i < storage.renewed.count; i++) {
+		const xmlNode *mirror = cib_find_mirror(cib, storage.renewed.word[i]);
+
+		if (mirror)
+			shell_append(&commands,
+				cleanup_retry(xml_get(mirror, "id"), join->joining->name, "start"));
+	}
+	if (commands.text)
+		plan_add_commands(&join->plan, join->self, commands);
+}
+
 /* This host's files are edited last, so that a repeated command still finds the vacant replicas. */
 void join_plan_disks(struct join *join)
 {
@@ -442,6 +463,6 @@ void join_plan_disks(struct join *join)
 	/* A host that is in the cluster has already tried to start the resources without disks. */
 	if (storage.count && !join->joining->is_new) {
 		plan_add_step(plan, host, "relevo_drbd_adjust %p", &storage.renewed);
-		plan_add_step(plan, join->self, "crm_resource --cleanup --node %s", host);
+		plan_cleanup(join);
 	}
 }

@@ -43,10 +43,7 @@ static enum exit_code run_recover(char *const operands[])
 
 	if (!operands[0] == !options.without || (options.without && options.keep))
 		return cli_error(0, "relevo status names the command that is needed",
-			"recover takes either the NAME of a VM with a split brain, or --without=HOST");
-	if (operands[0] && plan_options.yes && !options.keep)
-		return cli_error(0, "without --yes it shows what each host would lose",
-			"--yes needs --keep=HOST, because the other host's changes are discarded");
+			"recover takes either the NAME of a VM, or --without=HOST");
 	code = plan_query_cluster(&query);
 	if (code == EXIT_OK && options.without)
 		code = recover_alone(&query, session_self(), options.without);
@@ -58,8 +55,7 @@ static enum exit_code run_recover(char *const operands[])
 }
 
 static const struct argument_help argument_help[] = {
-	{ "NAME",
-		"A VM with a split brain, or one of its DRBD resources. Omit it with --without." },
+	{ "NAME", "A VM, or one of its DRBD resources. Omit it with --without." },
 	{ 0 },
 };
 
@@ -67,8 +63,10 @@ const struct subcommand recover_subcommand = {
 	.name = "recover",
 	.operands = "[NAME]",
 	.most = 1,
-	.summary = "Resolve a split brain, or start without another host's replicas",
-	.text = "After a split brain, shows what each host would lose and which services that "
+	.summary = "Repair a VM's replicas, or start without another host's",
+	.text = "Attaches the VM's disks that DRBD has detached after an error, and connects its "
+		"replicas. That discards nothing. For a new, empty disk, use relevo join.\n"
+		"After a split brain, shows what each host would lose and which services that "
 		"concerns. After you confirm, it keeps the same host's data for all of their "
 		"disks.\n"
 		"With --without, it starts the services that wait for another host's "
@@ -78,7 +76,7 @@ const struct subcommand recover_subcommand = {
 	.examples = "relevo recover web\n"
 		    "relevo recover web --keep=a --yes\n"
 		    "relevo recover --without=b\n",
-	.exit_status[EXIT_OK] = "The split brain is resolved, or the services can start.",
+	.exit_status[EXIT_OK] = "The replicas are repaired, or the services can start.",
 	.exit_status[EXIT_PROBLEM] = "A step failed, and the recovery is incomplete.",
 	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,

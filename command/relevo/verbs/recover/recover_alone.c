@@ -14,6 +14,7 @@
 #include "cluster/quorum_settings.h"
 #include "cluster/replica_state.h"
 #include "cluster/votes.h"
+#include "remote/cleanup_steps.h"
 #include "remote/plan.h"
 #include "remote/plan_cluster.h"
 #include "remote/plan_run.h"
@@ -75,27 +76,6 @@ static bool needs_replicas(const struct takeover *takeover, const struct cluster
 	return !node_set_any(service->on) || service->lost ||
 	       (takeover->self >= 0 && node_set_has(service->on, takeover->self) &&
 		       (service->starting || local.is_suspended));
-}
-
-/*
- * Clears the failures that keep the service from starting. Pacemaker counts a degraded monitor as a
- * failure too. Clearing that would probe the DRBD resource again, and restart what runs on it.
- */
-static void add_cleanups(struct commands *commands, const struct cluster_state *cluster,
-	const struct cluster_service *service, const char *self)
-{
-	for (int i = 0; i < service->mirrors; i++) {
-		const struct cluster_service *mirror =
-			&cluster->service[cluster->mirror[service->mirror[i]].service];
-
-		if (mirror->promotable)
-			shell_add(commands,
-				"crm_resource --cleanup --resource %s --node %s --operation promote",
-				mirror->name, self);
-	}
-	if (service->drbd < 0)
-		shell_add(commands, "crm_resource --cleanup --resource %s --node %s", service->name,
-			self);
 }
 
 /* The check runs now, and again after the prompt. False if the member may have newer data. */
@@ -171,7 +151,7 @@ static bool plan_service(struct takeover *takeover, const struct cluster_service
 	step = plan_add_step(
 		plan, plan->self, "relevo_replicas_accept %s %p", service->name, &resources);
 	step->title = arena_printf("accepting the replicas of %s", service->name);
-	add_cleanups(&step->run, takeover->cluster, service, plan->self);
+	shell_append(&step->run, cleanup_service(takeover->cluster, service, plan->self));
 	words_add(&takeover->services, service->name);
 	return true;
 }

@@ -13,6 +13,7 @@
 #include "cluster/replica_state.h"
 #include "remote/cib_edits.h"
 #include "remote/cib_steps.h"
+#include "remote/cleanup_steps.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
 #include "storage/remaining_replica.h"
@@ -228,19 +229,15 @@ void recovery_plan_resync(struct recovery *recovery)
 	/* A simulation without the bans would hide what they interrupt. */
 	shell_append(&step->run, edit_unsimulated(delete_bans(scope)));
 	for (int i = 0; i < scope->users; i++)
-		shell_add(&step->run, "crm_resource --quiet --cleanup --resource %s",
-			scope->user[i]->name);
+		for (int j = 0; j < 2; j++)
+			shell_append(&step->run, cleanup_service(scope->cluster, scope->user[i],
+							 recovery->sides[j].host));
 	step = plan_add_commands(plan, recovery->kept->host, (struct commands){ 0 });
 	step->title = "waiting for the resync";
 	step->shows_output = true;
 	for (int i = 0; i < scope->mirrors; i++)
 		shell_add(&step->run, "relevo_replica_await_resync %s", scope_resource(scope, i));
-	/* Pacemaker keeps degraded results as failures, and status would show the last of them. */
-	step = plan_add_commands(plan, plan->self, (struct commands){ 0 });
-	for (int i = 0; i < scope->mirrors; i++)
-		shell_add(&step->run, "crm_resource --quiet --cleanup --resource %s",
-			scope_clone(scope, i)->name);
-	shell_append(&step->run, delete_records(scope, RECOVERY_RESYNCING));
+	plan_add_commands(plan, plan->self, delete_records(scope, RECOVERY_RESYNCING));
 }
 
 void recovery_plan_cleanup(struct recovery *recovery)

@@ -11,6 +11,7 @@
 #include "remote/plan.h"
 #include "remote/plan_run.h"
 #include "verbs/recover/recover_plan.h"
+#include "verbs/recover/recover_repair.h"
 #include "verbs/recover/recover_scope.h"
 #include "verbs/recover/recover_sides.h"
 
@@ -200,13 +201,18 @@ static bool is_resolved(const struct recovery *recovery)
 	       !recovery_find_record(&recovery->scope, RECOVERY_RESYNCING);
 }
 
+static bool has_split_brain(const struct scope *scope)
+{
+	return service_has_split_brain(scope->cluster, scope->user[0]) ||
+	       recovery_find_record(scope, RECOVERY_DISCARDING) ||
+	       recovery_find_record(scope, RECOVERY_RESYNCING);
+}
+
 static enum exit_code check_split_brain(const struct scope *scope)
 {
 	const struct cluster_service *service = scope->user[0];
 
-	if (service->mirrors && (service_has_split_brain(scope->cluster, service) ||
-					recovery_find_record(scope, RECOVERY_DISCARDING) ||
-					recovery_find_record(scope, RECOVERY_RESYNCING)))
+	if (service->mirrors && has_split_brain(scope))
 		return EXIT_OK;
 	return cli_error(0, "DRBD detects one only when both hosts are up and connected",
 		"nothing was done: '%s' has no split brain", service->name);
@@ -245,6 +251,14 @@ enum exit_code recover_split_brain(
 			"the cluster has no service or DRBD resource '%s'", name);
 	recovery.plan.subject = recovery.scope.user[0]->name;
 	recovery.plan.operation = describe_operation(&recovery.scope);
+	if (!keep && recovery.scope.mirrors && !has_split_brain(&recovery.scope) &&
+		!recovery.plan.operation->is_resumed)
+		return fitness_require_quorum(cluster->cib) == EXIT_OK
+			       ? recover_repair(&recovery.scope, self)
+			       : EXIT_REFUSED;
+	if (plan_options.yes && !keep && recovery.scope.mirrors)
+		return cli_error(0, "without --yes it shows what each host would lose",
+			"--yes needs --keep=HOST, because the other host's changes are discarded");
 	if (check_cluster(&recovery) != EXIT_OK ||
 		sides_read(recovery.sides, &recovery.scope, self) != EXIT_OK)
 		return EXIT_REFUSED;
