@@ -138,7 +138,7 @@ add_unlinked() { # RESOURCE
 		<lrm_rsc_op id='web_last_0' operation='stop' interval='0' transition-key='1:2:0:x' call-id='5' rc-code='0' op-status='0'/></lrm_resource>"
 	write_cib
 	run -1 relevo status
-	output_has 'crm_resource --cleanup --resource web --operation start'
+	output_has 'relevo start web'
 	run -1 grep recover <<<"$output"
 	run -2 relevo recover --without=b --yes
 	ATTRIBUTES['a']+="<nvpair id='last' name='last-failure-web#start_0' value='1'/>" # the monitor has reset the count
