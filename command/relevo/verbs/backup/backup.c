@@ -126,41 +126,12 @@ struct backup {
 	long long time;             /* of the copy */
 	struct backup_guard guard;
 	struct backup_series series;
-	struct answer job;           /* the helper's reply to "begin", with NULs in place of tabs */
+	struct answer job;           /* the helper's reply to "begin" */
 	struct xen_backup *xen;      /* NULL for KVM */
 	struct words images;         /* the files that were written */
 	struct words disks, sources; /* "vda", and the options by which qemu opens it */
 	struct restic_backup restic;
 };
-
-/* The next "key=value" with this key after `at` (NULL: from the start); NULL after the last. */
-static const char *next_value(const struct backup *backup, const char *key, const char *at)
-{
-	const char *end = backup->job.text + sizeof(backup->job.text);
-	size_t length = strlen(key);
-
-	for (at = at ? at + strlen(at) + 1 : backup->job.text; at < end && *at;
-		at += strlen(at) + 1)
-		if (strncmp(at, key, length) == 0 && at[length] == '=')
-			return at;
-	return NULL;
-}
-
-static const char *value_of(const char *item)
-{
-	return item ? strchr(item, '=') + 1 : "";
-}
-
-/* Terminates each item of the answer with a NUL, and the last item with two. */
-static void split_answer(struct answer *answer)
-{
-	size_t length = strlen(answer->text);
-
-	memset(answer->text + length, '\0', sizeof(answer->text) - length);
-	for (char *c = answer->text; c < answer->text + length; c++)
-		if (*c == '\t')
-			*c = '\0';
-}
 
 static enum exit_code check_arguments(struct backup *backup, const char *directory)
 {
@@ -256,38 +227,26 @@ static int make_directory(struct backup *backup)
 
 static void report_freeze(const struct backup *backup)
 {
-	const char *frozen = next_value(backup, "frozen", NULL);
-	const char *lapsed = next_value(backup, "lapsed", NULL);
+	const char *frozen = backup_find_item(&backup->job, "frozen");
+	const char *lapsed = backup_find_item(&backup->job, "lapsed");
 
 	if (options.no_freeze)
 		cli_report(backup->guest,
 			"its file systems are only crash-consistent, because of --no-freeze");
 	else if (frozen)
-		cli_report(
-			backup->guest, "its file systems were frozen for %s ms", value_of(frozen));
+		cli_report(backup->guest, "its file systems were frozen for %s ms", frozen);
 	else if (lapsed)
 		cli_report(backup->guest,
 			"its file systems may be only crash-consistent, because the guest agent did not confirm that the freeze lasted (%s)",
-			value_of(lapsed));
+			lapsed);
 	else
 		cli_report(backup->guest,
 			"its file systems are only crash-consistent, because no guest agent could freeze them (%s)",
-			value_of(next_value(backup, "unfrozen", NULL)));
+			backup_find_item(&backup->job, "unfrozen") ?: "");
 	if (backup->guard.scratch->frozen)
 		cli_report(backup->guest,
 			"its file systems may still be frozen, because its agent did not confirm the thaw; if it hangs, run virsh domfsthaw %s",
 			backup->guest);
-}
-
-static void report_consistency(const struct backup *backup)
-{
-	const char *item = NULL;
-
-	while ((item = next_value(backup, "shared", item)))
-		backup_handle_item(backup->guest, "shared", value_of(item));
-	while ((item = next_value(backup, "rest", item)))
-		backup_handle_item(backup->guest, "rest", value_of(item));
-	report_freeze(backup);
 }
 
 static enum exit_code begin_job(struct backup *backup)
@@ -305,12 +264,12 @@ static enum exit_code begin_job(struct backup *backup)
 			r < 0 ? backup->job.text : "it has just stopped");
 		return EXIT_PROBLEM;
 	}
-	split_answer(&backup->job);
 	snprintf(backup->guard.scratch->directory, PATH_MAX, "%s",
-		value_of(next_value(backup, "scratch", NULL)));
+		backup_find_item(&backup->job, "scratch") ?: "");
 	backup_guard_set_phase(&backup->guard, BACKUP_READ);
-	backup->guard.scratch->frozen = next_value(backup, "hangs", NULL);
-	report_consistency(backup);
+	backup->guard.scratch->frozen = backup_find_item(&backup->job, "hangs");
+	backup_report_items(backup->guest, &backup->job);
+	report_freeze(backup);
 	return EXIT_OK;
 }
 
@@ -494,7 +453,7 @@ static enum exit_code check_disk_count(const struct backup *backup)
 static enum exit_code copy_disks(struct backup *backup)
 {
 	enum exit_code code = begin_job(backup);
-	const char *item = NULL, *failed;
+	const char *failed;
 	char why[REASON_MAX];
 	struct answer answer;
 	int r;
@@ -503,13 +462,12 @@ static enum exit_code copy_disks(struct backup *backup)
 		code = check_disk_count(backup);
 	if (code != EXIT_OK)
 		return code;
-	while ((item = next_value(backup, "disk", item))) {
-		words_add(&backup->disks, value_of(item));
+	backup->disks = backup_list_items(&backup->job, "disk");
+	for (int i = 0; i < backup->disks.count; i++)
 		words_add(&backup->sources,
 			arena_printf("driver=nbd,export=%s,server.type=unix,server.path=%s",
-				value_of(item),
-				escape_commas(value_of(next_value(backup, "socket", NULL)))));
-	}
+				backup->disks.word[i],
+				escape_commas(backup_find_item(&backup->job, "socket") ?: "")));
 	failed = write_disks(backup, why);
 	if (failed)
 		return abort_copy(backup, failed, why);

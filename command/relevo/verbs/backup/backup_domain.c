@@ -41,12 +41,34 @@ static bool copy_seed(const char *guest, const char *item)
 	return seed && file_write("./" BACKUP_SEED, seed, size, 0600) == 0;
 }
 
-void backup_handle_item(const char *guest, const char *key, const char *value)
+struct words backup_list_items(const struct answer *answer, const char *key)
 {
-	if (strcmp(key, "shared") == 0)
+	char *rest = (char *)arena_printf("%s", answer->text), *item;
+	struct words values = { 0 };
+
+	while ((item = strsep(&rest, "\t")))
+		if (strcmp(strsep(&item, "="), key) == 0 && item)
+			words_add(&values, item);
+	return values;
+}
+
+const char *backup_find_item(const struct answer *answer, const char *key)
+{
+	const struct words values = backup_list_items(answer, key);
+
+	return values.count ? values.word[0] : NULL;
+}
+
+void backup_report_items(const char *guest, const struct answer *answer)
+{
+	const struct words shared = backup_list_items(answer, "shared");
+	const struct words rest = backup_list_items(answer, "rest");
+
+	for (int i = 0; i < shared.count; i++)
 		cli_report(guest,
 			"disk %s is shareable; if another guest writes to it, too, the copy is not consistent",
-			value);
-	else if (strcmp(key, "rest") == 0 && !copy_seed(guest, value))
-		cli_report(guest, "not in the backup: %s", value);
+			shared.word[i]);
+	for (int i = 0; i < rest.count; i++)
+		if (!copy_seed(guest, rest.word[i]))
+			cli_report(guest, "not in the backup: %s", rest.word[i]);
 }

@@ -174,19 +174,11 @@ static enum exit_code write_definition(const struct xen_backup *xen, int *ret_id
 		xen->is_running ? "" : xen->file, NULL };
 	struct deadline deadline = deadline_in(ASK_TIMEOUT_MS);
 	struct answer answer;
-	char *rest = answer.text, *item;
 
 	if (helper_ask("backup", fields, NULL, &deadline, &answer) < 0)
 		return cli_error(0, NULL, "cannot back up guest '%s': %s", xen->guest, answer.text);
-	*ret_id = 0;
-	while ((item = strsep(&rest, "\t"))) {
-		const char *key = strsep(&item, "=");
-
-		if (item && strcmp(key, "id") == 0)
-			*ret_id = (int)strtol(item, NULL, 10);
-		else if (item)
-			backup_handle_item(xen->guest, key, item);
-	}
+	*ret_id = atoi(backup_find_item(&answer, "id") ?: "0");
+	backup_report_items(xen->guest, &answer);
 	if (xen->is_running == (*ret_id > 0))
 		return EXIT_OK;
 	return cli_error(0, "try again", "guest '%s' has just started or stopped", xen->guest);
