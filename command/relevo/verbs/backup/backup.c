@@ -122,8 +122,8 @@ static const struct param rows[] = {
 
 struct backup {
 	const char *guest;
-	char target[PATH_MAX - 64]; /* the directory for backups */
-	long long time;             /* of the copy */
+	const char *target; /* the directory for backups */
+	long long time;     /* of the copy */
 	struct backup_guard guard;
 	struct backup_series series;
 	struct answer job;           /* the helper's reply to "begin" */
@@ -137,19 +137,15 @@ static enum exit_code check_arguments(struct backup *backup, const char *directo
 {
 	const char *missing = image_missing_program();
 	int *target_fd = &backup->guard.target_fd;
-	char path[PATH_MAX + 1];
 
 	if (!*backup->guest || strchr(backup->guest, '/'))
 		return cli_error(0, "virsh list shows the names", "'%s' is not a valid guest name",
 			backup->guest);
-	if (!realpath(directory, path))
+	backup->target = realpath(directory, arena_alloc(PATH_MAX));
+	if (!backup->target)
 		return cli_error(errno, "create it, or mount what belongs there",
 			"cannot use the directory '%s'", directory);
-	if (strlen(path) >= sizeof(backup->target))
-		return cli_error(ENAMETOOLONG, NULL, "cannot use the directory '%s'", directory);
-	strcpy(backup->target, path);
-	snprintf(path, sizeof(path), "%s/", directory);
-	*target_fd = file_open(path, O_RDONLY | O_DIRECTORY, 0);
+	*target_fd = file_open(arena_printf("%s/", directory), O_RDONLY | O_DIRECTORY, 0);
 	if (*target_fd == -ENOTDIR)
 		return cli_error(ENOTDIR, NULL, "cannot use '%s'", directory);
 	if (*target_fd < 0)
@@ -546,7 +542,7 @@ static enum exit_code back_up_here(const char *guest, const char *directory)
 	struct backup backup = { .guest = guest, .guard.guest = guest };
 	struct deadline now = deadline_in(0);
 	auto_close int lock = -1;
-	char name[300];
+	const char *name = arena_printf("backup-%s", guest);
 	enum exit_code code = check_arguments(&backup, directory);
 	int r;
 
@@ -556,7 +552,6 @@ static enum exit_code back_up_here(const char *guest, const char *directory)
 		code = restic_open();
 	if (code != EXIT_OK)
 		return code;
-	snprintf(name, sizeof(name), "backup-%s", backup.guest);
 	lock = state_lock(name, &now);
 	if (lock < 0)
 		return lock == -ETIMEDOUT
