@@ -51,8 +51,7 @@ static const char *list_nodes(const xmlNode *cib)
 	struct words names = { 0 };
 
 	cib_each_node (node, cib)
-		if (!xml_is(node, "type", "remote"))
-			words_add(&names, xml_get(node, "uname"));
+		words_add(&names, xml_get(node, "uname"));
 	return join_sorted(&names);
 }
 
@@ -71,15 +70,14 @@ static bool has_disks(const char *text, size_t size, const char *disks)
 	return true;
 }
 
-static bool has_resource_without_uuid(const xmlNode *cib, const char *guest, const char *disks)
+static bool lacks_uuid(const xmlNode *primitive, const char *guest, const char *disks)
 {
-	const xmlNode *primitive = backup_find_resource(cib, guest);
 	auto_free char *text = NULL;
 	struct domain_xml domain;
 	char why[REASON_MAX];
 	size_t size;
 
-	if (primitive && !*cib_parameter(primitive, "uuid"))
+	if (!*cib_parameter(primitive, "uuid"))
 		text = file_text(hypervisor_resource_file(primitive), DOMAIN_XML_MAX, &size);
 	return text &&
 	       domain_definition_parse(text, size, guest, "", &domain, why, sizeof(why)) == 0 &&
@@ -106,21 +104,19 @@ const char *backup_identity(const char *guest)
 	const char *file = access("domain.xml", F_OK) == 0 ? "./domain.xml" : "./guest.xml";
 	size_t size;
 	auto_free char *running = file_text(file, DOMAIN_XML_MAX, &size);
-	const char *identity = "", *disks;
+	const char *disks;
 	char why[REASON_MAX];
-	const xmlNode *cib;
-	xmlDoc *document;
+	const xmlNode *cib, *primitive;
 
 	/* A domain that is defined in libvirt keeps its UUID. */
 	if (!running || access(arena_printf("/etc/libvirt/qemu/%s.xml", guest), F_OK) == 0 ||
 		access(arena_printf("/etc/libvirt/libxl/%s.xml", guest), F_OK) == 0 ||
-		backup_read_cib(guest, &document, why) != 0)
+		backup_read_resource(guest, &primitive, why) != 0 || !primitive)
 		return "";
-	cib = xmlDocGetRootElement(document);
+	cib = xmlDocGetRootElement(primitive->doc);
 	disks = list_disks(running);
-	if (*disks && has_resource_without_uuid(cib, guest, disks))
-		identity = format_digest(arena_printf("%s\n%s\n%s\n%s",
-			cib_property(cib, "cluster-name"), list_nodes(cib), guest, disks));
-	xmlFreeDoc(document);
-	return identity;
+	if (!*disks || !lacks_uuid(primitive, guest, disks))
+		return "";
+	return format_digest(arena_printf("%s\n%s\n%s\n%s", cib_property(cib, "cluster-name"),
+		list_nodes(cib), guest, disks));
 }

@@ -88,29 +88,29 @@ static xmlDoc *read_excerpt(const char *id)
 	return excerpt;
 }
 
-int backup_read_cib(const char *domain, xmlDoc **ret, char why[REASON_MAX])
+int backup_read_resource(const char *domain, const xmlNode **ret, char why[REASON_MAX])
 {
 	const char *id = getenv(BACKUP_RESOURCE_VARIABLE);
+	xmlDoc *cib = arena_own_xml(read_excerpt(id ? id : domain));
 
-	*ret = read_excerpt(id ? id : domain);
-	if (*ret && backup_find_resource(xmlDocGetRootElement(*ret), domain))
+	*ret = cib ? backup_find_resource(xmlDocGetRootElement(cib), domain) : NULL;
+	if (*ret)
 		return 0;
-	xmlFreeDoc(*ret);
-	*ret = session_poll(CLUSTER_CIB);
-	return *ret ? 0 : session_explain(why);
+	cib = session_cib();
+	if (!cib)
+		return session_explain(why);
+	*ret = backup_find_resource(xmlDocGetRootElement(cib), domain);
+	return 0;
 }
 
 void backup_record(const char *domain, long long time)
 {
 	const xmlNode *primitive = NULL;
 	char why[REASON_MAX];
-	xmlDoc *cib = NULL;
-	int r = cluster_from_file() ? -ENOENT : backup_read_cib(domain, &cib, why);
+	int r = cluster_from_file() ? -ENOENT : backup_read_resource(domain, &primitive, why);
 
 	if (r == -ENOENT || r == -ENOTCONN)
 		return;
-	if (r == 0)
-		primitive = backup_find_resource(xmlDocGetRootElement(arena_own_xml(cib)), domain);
 	if (primitive)
 		r = backup_record_write(primitive, time, why);
 	if (r < 0)
@@ -122,10 +122,8 @@ void backup_describe_resource(const char *domain, struct backup_manifest *manife
 {
 	const xmlNode *primitive = NULL;
 	char why[REASON_MAX];
-	xmlDoc *cib = NULL;
 
-	if (backup_read_cib(domain, &cib, why) == 0)
-		primitive = backup_find_resource(xmlDocGetRootElement(arena_own_xml(cib)), domain);
+	backup_read_resource(domain, &primitive, why);
 	manifest->is_clustered = primitive || getenv(BACKUP_RESOURCE_VARIABLE);
 	if (primitive)
 		manifest->address = backup_manifest_address(

@@ -16,10 +16,10 @@
 const char *backup_domain_name(const char *definition, const char *name, const char *id);
 
 /*
- * As session_poll() with its error, but the CIB may have only the cluster's options, its nodes, and
- * the primitive of this libvirt domain.
+ * Asks the cluster for the primitive of this libvirt domain, or NULL. Its CIB may have only that,
+ * the cluster's options and its nodes. Returns 0, or the error of session_explain().
  */
-int backup_read_cib(const char *domain, xmlDoc **ret, char why[REASON_MAX]);
+int backup_read_resource(const char *domain, const xmlNode **ret, char why[REASON_MAX]);
 
 /* The primitive that runs this libvirt domain, or NULL. */
 const xmlNode *backup_find_resource(const xmlNode *cib, const char *domain);
