@@ -63,8 +63,8 @@ static bool is_other_user(const struct storage_user *user, const void *data)
 
 static void add_path(struct disk_paths *paths, const char *path, bool is_lost)
 {
-	if (*path && !words_contain(&paths->all, path))
-		words_add(&paths->all, path);
+	if (*path)
+		words_add_once(&paths->all, path);
 	if (*path && is_lost)
 		words_add(&paths->lost, path);
 }

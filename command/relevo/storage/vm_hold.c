@@ -87,14 +87,12 @@ bool vm_hold_is_needed_to_read(const xmlNode *primitive, bool is_running, const 
 {
 	bool has_group = *guest_resource_group(primitive), is_local;
 	struct stat info;
-	int nodes = 0;
 
 	if (!primitive)
 		return false;
 	is_local = allow_list_local_host(primitive);
-	cib_each_node (node, xmlDocGetRootElement(primitive->doc))
-		nodes++;
-	if (is_local ? is_running || !has_group : nodes <= 1 && !has_group)
+	if (is_local ? is_running || !has_group
+		     : cib_count_nodes(xmlDocGetRootElement(primitive->doc)) <= 1 && !has_group)
 		return false;
 	if (stat(path, &info) < 0)
 		return has_group;

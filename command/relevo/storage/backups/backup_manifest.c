@@ -34,13 +34,6 @@ int backup_manifest_write(const char *guest, const struct backup_manifest *facts
 	return text ? file_write("./" BACKUP_MANIFEST, text, strlen(text), 0600) : -ENOMEM;
 }
 
-static long long read_number(const json_t *manifest, const char *key)
-{
-	double number = json_number_value(json_object_get(manifest, key));
-
-	return number > 0 && number < 0x1p52 ? (long long)number : 0;
-}
-
 void backup_manifest_read(int directory_fd, struct backup_manifest *ret)
 {
 	const char *path = arena_printf("/proc/self/fd/%d/" BACKUP_MANIFEST, directory_fd);
@@ -49,12 +42,12 @@ void backup_manifest_read(int directory_fd, struct backup_manifest *ret)
 	bool is_missing = !text && errno == ENOENT;
 	json_auto_t *manifest = text ? json_read(text) : NULL;
 
-	ret->is_known = is_missing || read_number(manifest, "version") == VERSION;
+	ret->is_known = is_missing || json_whole_number(manifest, "version") == VERSION;
 	ret->identity = arena_printf("%s", json_member(manifest, "identity"));
 	ret->is_clustered = json_is_true(json_object_get(manifest, "clustered"));
 	ret->address = backup_manifest_address(json_member(manifest, "address"));
-	ret->time = read_number(manifest, "time");
-	ret->sequence = read_number(manifest, "sequence");
+	ret->time = json_whole_number(manifest, "time");
+	ret->sequence = json_whole_number(manifest, "sequence");
 }
 
 enum exit_code backup_manifest_check(const char *directory)

@@ -7,7 +7,6 @@
 
 #include <ctype.h>
 #include <fcntl.h>
-#include <sys/utsname.h>
 
 #include "base/file.h"
 #include "base/helper.h"
@@ -19,6 +18,7 @@
 #include "cluster/session.h"
 #include "guest/guest_parts.h"
 #include "guest/hypervisor.h"
+#include "guest/storage_users.h"
 #include "guest/vm_definition.h"
 #include "guest/xen.h"
 #include "guest/xl_config.h"
@@ -272,10 +272,8 @@ static enum exit_code plan_snapshots(struct xen_backup *xen, long long size)
 {
 	struct backup_snapshots *snapshots = &xen->snapshots;
 	char why[REASON_MAX];
-	struct utsname host;
 
-	uname(&host);
-	backup_snapshots_remove_old(host.nodename, host.nodename);
+	backup_snapshots_remove_old(storage_this_host(), storage_this_host());
 	if (backup_snapshots_plan(snapshots, xen->is_local, size, why) < 0)
 		return cli_error(0, NULL, "cannot back up guest '%s': %s", xen->guest, why);
 	for (int i = 0; i < snapshots->devices.count; i++) {
