@@ -6,13 +6,6 @@
 #include "cli/quote.h"
 #include "remote/script_library.h"
 
-static void put_word(FILE *line, const char *word)
-{
-	auto_free char *quoted = shell_quote(word);
-
-	fprintf(line, "%s%s", ftell(line) ? " " : "", quoted);
-}
-
 static bool skip_prefix(const char **text, const char *prefix)
 {
 	bool found = strncmp(*text, prefix, strlen(prefix)) == 0;
@@ -22,15 +15,12 @@ static bool skip_prefix(const char **text, const char *prefix)
 	return found;
 }
 
-/* Expands the next word of a format, for free(). */
-static char *expand_word(const char **format, va_list *args)
+/* Expands the next word of a format. */
+static const char *expand_word(const char **format, va_list *args)
 {
-	char *word = NULL;
-	size_t size;
-	FILE *to = open_memstream(&word, &size);
+	struct arena_text word;
+	FILE *to = arena_text_open(&word);
 
-	if (!to)
-		abort();
 	while (**format && **format != ' ') {
 		if (skip_prefix(format, "%s"))
 			fputs(va_arg(*args, const char *), to);
@@ -45,37 +35,27 @@ static char *expand_word(const char **format, va_list *args)
 		else
 			fputc(*(*format)++, to);
 	}
-	if (fclose(to) != 0)
-		abort();
-	return word;
+	return arena_text_close(&word);
 }
 
 struct commands shell_vcommand(const char *format, va_list args)
 {
-	auto_free char *text = NULL;
-	size_t size;
-	FILE *line = open_memstream(&text, &size);
+	struct words line = { 0 };
 	va_list rest;
 
-	if (!line)
-		abort();
 	va_copy(rest, args);
 	while (*(format += strspn(format, " "))) {
 		if (skip_prefix(&format, "%p")) {
 			const struct words *list = va_arg(rest, const struct words *);
 
 			for (int i = 0; i < list->count; i++)
-				put_word(line, list->word[i]);
+				words_add(&line, shell_word(list->word[i]));
 		} else {
-			auto_free char *word = expand_word(&format, &rest);
-
-			put_word(line, word);
+			words_add(&line, shell_word(expand_word(&format, &rest)));
 		}
 	}
 	va_end(rest);
-	if (fclose(line) != 0)
-		abort();
-	return (struct commands){ .text = arena_printf("%s", text) };
+	return (struct commands){ .text = words_join(&line, " ") };
 }
 
 struct commands shell_command(const char *format, ...)
