@@ -86,76 +86,54 @@ static void trim_tags(struct removal *removal, xmlNode *configuration)
 	}
 }
 
-/* True if a regular expression matches any part of the id of a remaining resource. */
-static bool matches_others(const struct removal *removal, const char *pattern)
+/* Adds the ids of all resources below an element. */
+static void list_resources(const xmlNode *parent, struct words *ret)
 {
-	const xmlNode *resources = xml_child(cib_configuration(removal->cib), "resources");
-	const xmlNode *node = xml_child(resources, NULL);
-	bool found = false;
-	regex_t regex;
-
-	if (regcomp(&regex, pattern, REG_EXTENDED | REG_NOSUB) != 0)
-		return true; /* an invalid pattern may match anything */
-	while (node && !found) {
-		const xmlNode *next = xml_child(node, NULL);
-
-		found = is_resource(node) && regexec(&regex, xml_get(node, "id"), 0, NULL, 0) == 0;
-		while (!next && node != resources) {
-			next = xml_next(node, NULL);
-			node = node->parent;
-		}
-		node = next;
+	xml_each (child, parent, NULL) {
+		if (is_resource(child))
+			words_add(ret, xml_get(child, "id"));
+		list_resources(child, ret);
 	}
-	regfree(&regex);
-	return found;
 }
 
-/* True if the regular expression matches a deleted resource. */
-static bool matches_deleted(const struct removal *removal, const char *pattern)
+/* True if the regular expression is valid, and matches any part of one of the ids. */
+static bool matches_any(const struct words *ids, const char *pattern)
 {
 	bool found = false;
 	regex_t regex;
 
 	if (regcomp(&regex, pattern, REG_EXTENDED | REG_NOSUB) != 0)
 		return false;
-	for (int i = 0; i < removal->gone.count && !found; i++)
-		found = regexec(&regex, removal->gone.word[i], 0, NULL, 0) == 0;
+	for (int i = 0; i < ids->count && !found; i++)
+		found = regexec(&regex, ids->word[i], 0, NULL, 0) == 0;
 	regfree(&regex);
 	return found;
 }
 
 /*
  * Removes the alternatives of "^(g1|g5|m[1-5])$" or "g1|g5" that are only names of deleted
- * resources. An alternative such as m[1-5] stays. Returns the pattern for free(); "" if no
- * alternative remains.
+ * resources. An alternative such as m[1-5] stays. Returns "" if no alternative remains.
  */
-static char *trim_pattern(const struct removal *removal, const char *pattern)
+static const char *trim_pattern(const struct removal *removal, const char *pattern)
 {
-	size_t length = strlen(pattern), begin = 0, end = length;
-	auto_free char *list = NULL;
-	char *kept = calloc(1, length + 1), *rest, *word;
-	bool any = false;
+	int length = (int)strlen(pattern);
+	int edge = length > 4 && strncmp(pattern, "^(", 2) == 0 &&
+				   strcmp(pattern + length - 2, ")$") == 0
+			   ? 2
+			   : 0;
+	char *rest = (char *)arena_printf("%.*s", length - 2 * edge, pattern + edge), *word;
+	struct words others = { 0 }, kept = { 0 };
 
-	if (length > 4 && strncmp(pattern, "^(", 2) == 0 && strcmp(pattern + length - 2, ")$") == 0)
-		begin = 2, end = length - 2;
-	rest = list = strndup(pattern + begin, end - begin);
-	if (!kept || !list)
-		abort();
-	if (strpbrk(list, "()\\")) /* an alternative may be a part of something */
-		return strcpy(kept, pattern);
-	strncat(kept, pattern, begin);
+	if (!*rest || strpbrk(rest, "()\\")) /* an alternative may be a part of something */
+		return pattern;
+	list_resources(xml_child(cib_configuration(removal->cib), "resources"), &others);
 	while ((word = strsep(&rest, "|"))) {
-		auto_free char *whole = NULL;
+		const char *whole = arena_printf(edge ? "^(%s)$" : "%s", word);
 
-		if (asprintf(&whole, begin ? "^(%s)$" : "%s", word) < 0)
-			abort();
-		if (matches_deleted(removal, whole) && !matches_others(removal, whole))
-			continue;
-		strcat(strcat(kept, any ? "|" : ""), word);
-		any = true;
+		if (!matches_any(&removal->gone, whole) || matches_any(&others, whole))
+			words_add(&kept, word);
 	}
-	strcat(kept, pattern + end);
-	return any ? kept : strcpy(kept, "");
+	return kept.count ? arena_printf(edge ? "^(%s)$" : "%s", words_join(&kept, "|")) : "";
 }
 
 /* False if the constraint has sets, and the remaining sets no longer relate any resources. */
@@ -182,7 +160,7 @@ static void trim_constraint(struct removal *removal, xmlNode *constraint)
 {
 	static const char *const names[] = { "rsc", "with-rsc", "first", "then" };
 	const char *pattern = xml_get(constraint, "rsc-pattern");
-	auto_free char *trimmed = trim_pattern(removal, pattern);
+	const char *trimmed = trim_pattern(removal, pattern);
 	bool useful = *trimmed || !*pattern;
 
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
