@@ -20,12 +20,11 @@
 #define DEFINITION_MS 10000
 #define WRITER_MS     30000
 
-/* The needs that one host checks in one call of relevo_check_needs. */
-struct query {
-	const char *host;
-	struct words lines;
-	struct host_call call;
-	struct query *next;
+/* The needs that each host checks in one call of relevo_check_needs. */
+struct queries {
+	struct words hosts;
+	struct words *lines;     /* for each of the hosts */
+	struct host_call *calls; /* the same, after run_queries() */
 };
 
 enum verdict { NEED_MET, NEED_UNMET, NEED_UNCHECKED };
@@ -50,69 +49,57 @@ static int find_or_add(struct words *list, const char *word)
 	return list->count - 1;
 }
 
-static struct query *find_query(struct query **queries, const char *host)
-{
-	while (*queries && strcmp((*queries)->host, host) != 0)
-		queries = &(*queries)->next;
-	if (!*queries) {
-		*queries = arena_alloc(sizeof(**queries));
-		(*queries)->host = host;
-	}
-	return *queries;
-}
-
 static const char *format_need(const char *kind, const char *name)
 {
 	return arena_printf("%s - %s", kind, name);
 }
 
-static void add_need(struct query **queries, const char *host, const char *line)
+static void add_need(struct queries *queries, const char *host, const char *line)
 {
-	find_or_add(&find_query(queries, host)->lines, line);
+	int count = queries->hosts.count, number = find_or_add(&queries->hosts, host);
+
+	if (number == count)
+		arena_append(queries->lines, count, (struct words){ 0 });
+	words_add_once(&queries->lines[number], line);
 }
 
-static void add_needs(struct query **queries, const char *host, const struct words *lines)
+static void add_needs(struct queries *queries, const char *host, const struct words *lines)
 {
 	for (int i = 0; i < lines->count; i++)
 		add_need(queries, host, lines->word[i]);
 }
 
-static void run_queries(const char *self, struct query *queries, const struct deadline *deadline)
+static void run_queries(const char *self, struct queries *queries, const struct deadline *deadline)
 {
-	struct host_call *calls;
-	int count = 0;
+	int count = queries->hosts.count;
 
-	for (const struct query *query = queries; query; query = query->next)
-		count++;
 	if (!count)
 		return;
-	calls = arena_alloc((size_t)count * sizeof(*calls));
-	count = 0;
-	for (const struct query *query = queries; query; query = query->next)
-		calls[count++] = (struct host_call){ .host = query->host,
+	queries->calls = arena_alloc((size_t)count * sizeof(*queries->calls));
+	for (int i = 0; i < count; i++)
+		queries->calls[i] = (struct host_call){ .host = queries->hosts.word[i],
 			.commands = shell_command("relevo_check_needs"),
-			.input = arena_printf("%s\n", words_join(&query->lines, "\n")) };
-	host_call_all(self, calls, count, deadline);
-	for (struct query *query = queries; query; query = query->next, calls++) {
-		query->call = *calls;
-		arena_own(calls->text);
-	}
+			.input = arena_printf("%s\n", words_join(&queries->lines[i], "\n")) };
+	host_call_all(self, queries->calls, count, deadline);
+	for (int i = 0; i < count; i++)
+		arena_own(queries->calls[i].text);
 }
 
 /* Parses the reply of relevo_check_needs. The answers that precede a failure of the call count. */
-static struct answer read_answer(struct query *queries, const char *host, const char *line)
+static struct answer read_answer(struct queries *queries, const char *host, const char *line)
 {
-	struct query *query = find_query(&queries, host);
+	int number = find_or_add(&queries->hosts, host);
+	const struct host_call *call = &queries->calls[number];
 	size_t size;
-	const char *part = reply_part(
-		query->call.text, arena_printf("need-%d", find_or_add(&query->lines, line)), &size);
+	const char *part = reply_part(call->text,
+		arena_printf("need-%d", find_or_add(&queries->lines[number], line)), &size);
 	const char *text = memchr(part, '\n', size);
 	int status = atoi(part);
 
 	/* A call that has failed may have been interrupted within its last part. */
-	if (!text || (query->call.status && !part[size]))
+	if (!text || (call->status && !part[size]))
 		return (struct answer){ NEED_UNCHECKED,
-			query->call.status ? query->call.why : "its storage hangs" };
+			call->status ? call->why : "its storage hangs" };
 	while (part + size > text + 1 && part[size - 1] == '\n')
 		size--;
 	text = arena_printf("%.*s", (int)(part + size - text - 1), text + 1);
@@ -209,12 +196,12 @@ static void fetch_definitions(const char *self, struct storage_access questions[
 	const struct deadline *deadline)
 {
 	const struct deadline slice = deadline_slice(deadline, DEFINITION_MS);
-	struct query *queries = NULL;
+	struct queries queries = { 0 };
 
 	for (int i = 0; i < count; i++)
 		if (find_definition_need(&questions[i]))
 			add_need(&queries, questions[i].host, find_definition_need(&questions[i]));
-	run_queries(self, queries, &slice);
+	run_queries(self, &queries, &slice);
 	for (struct storage_access *question = questions; question < questions + count;
 		question++) {
 		const char *line = find_definition_need(question), *text;
@@ -222,7 +209,7 @@ static void fetch_definitions(const char *self, struct storage_access questions[
 
 		if (!line)
 			continue;
-		answer = read_answer(queries, question->host, line);
+		answer = read_answer(&queries, question->host, line);
 		if (answer.verdict == NEED_UNCHECKED) {
 			question->unchecked = answer.text;
 			continue;
@@ -239,7 +226,7 @@ static void fetch_definitions(const char *self, struct storage_access questions[
 
 /* The reasons why needs are not met, each once. Records in the question if one is unchecked. */
 static struct words list_failures(
-	struct query *queries, struct storage_access *question, const struct words *lines)
+	struct queries *queries, struct storage_access *question, const struct words *lines)
 {
 	struct words reasons = { 0 };
 
@@ -247,7 +234,7 @@ static struct words list_failures(
 		const struct answer answer = read_answer(queries, question->host, lines->word[i]);
 
 		if (answer.verdict == NEED_UNMET)
-			find_or_add(&reasons, answer.text);
+			words_add_once(&reasons, answer.text);
 		else if (answer.verdict == NEED_UNCHECKED && !question->unchecked)
 			question->unchecked = answer.text;
 	}
@@ -263,7 +250,7 @@ void storage_access_ask(const char *self, struct storage_access questions[], int
 	const struct deadline *deadline)
 {
 	struct requirements *asked = arena_alloc((size_t)(count + 1) * sizeof(*asked));
-	struct query *queries = NULL;
+	struct queries queries = { 0 };
 
 	fetch_definitions(self, questions, count, deadline);
 	for (int i = 0; i < count; i++) {
@@ -276,13 +263,14 @@ void storage_access_ask(const char *self, struct storage_access questions[], int
 	/* These come last, because only the checks of storage notice that it hangs. */
 	for (int i = 0; i < count; i++)
 		add_needs(&queries, questions[i].host, &asked[i].other);
-	run_queries(self, queries, deadline);
+	run_queries(self, &queries, deadline);
 	for (int i = 0; i < count; i++) {
 		struct storage_access *question = &questions[i];
 
-		question->problem = first_word(list_failures(queries, question, &asked[i].storage));
-		question->lack = first_word(list_failures(queries, question, &asked[i].other));
-		question->drawbacks = list_failures(queries, question, &asked[i].advised);
+		question->problem =
+			first_word(list_failures(&queries, question, &asked[i].storage));
+		question->lack = first_word(list_failures(&queries, question, &asked[i].other));
+		question->drawbacks = list_failures(&queries, question, &asked[i].advised);
 		question->is_late = question->unchecked && deadline_left(deadline) <= 0;
 	}
 }
@@ -291,12 +279,12 @@ void storage_access_ask(const char *self, struct storage_access questions[], int
 static const char *check_here(const char *self, const char *line)
 {
 	const struct deadline deadline = deadline_in(WRITER_MS);
-	struct query *queries = NULL;
+	struct queries queries = { 0 };
 	struct answer answer;
 
 	add_need(&queries, self, line);
-	run_queries(self, queries, &deadline);
-	answer = read_answer(queries, self, line);
+	run_queries(self, &queries, &deadline);
+	answer = read_answer(&queries, self, line);
 	return answer.verdict == NEED_MET ? NULL : answer.text;
 }
 
@@ -310,23 +298,23 @@ static const char *check_fixed_writer(
 {
 	const struct deadline deadline = deadline_in(WARN_MS);
 	const char *line = format_need("shared", path), *reason = NULL;
-	struct query *queries = NULL;
+	struct queries queries = { 0 };
 
 	if (check_here(self, format_need("present", path)))
 		reason = check_here(self, format_need("directory", path));
 	for (int i = 0; reason && i < holders->count; i++)
 		if (!host_name_equal(holders->word[i], self))
 			add_need(&queries, holders->word[i], line);
-	run_queries(self, queries, &deadline);
-	for (const struct query *query = queries; query; query = query->next) {
-		const struct answer answer = read_answer(queries, query->host, line);
+	run_queries(self, &queries, &deadline);
+	for (int i = 0; i < queries.hosts.count; i++) {
+		const struct answer answer = read_answer(&queries, queries.hosts.word[i], line);
 
 		if (answer.verdict == NEED_MET)
 			return reason;
 		if (answer.verdict == NEED_UNCHECKED)
 			cli_report("note",
 				"whether '%s' has '%s' on shared storage was not checked: %s",
-				query->host, path, answer.text);
+				queries.hosts.word[i], path, answer.text);
 	}
 	return NULL;
 }
@@ -383,17 +371,17 @@ void storage_access_warn(const char *self, const struct words *hosts, const char
 	const struct deadline deadline = deadline_in(WARN_MS);
 	struct words *found = arena_alloc((size_t)(hosts->count + 1) * sizeof(*found));
 	struct words lines = { 0 }, drawbacks = { 0 };
-	struct query *queries = NULL;
+	struct queries queries = { 0 };
 
 	add_drawbacks(&lines, directory, true);
 	for (int i = 0; i < hosts->count; i++)
 		add_needs(&queries, hosts->word[i], &lines);
-	run_queries(self, queries, &deadline);
+	run_queries(self, &queries, &deadline);
 	for (int i = 0; i < hosts->count; i++) {
 		found[i] = list_failures(
-			queries, &(struct storage_access){ .host = hosts->word[i] }, &lines);
+			&queries, &(struct storage_access){ .host = hosts->word[i] }, &lines);
 		for (int j = 0; j < found[i].count; j++)
-			find_or_add(&drawbacks, found[i].word[j]);
+			words_add_once(&drawbacks, found[i].word[j]);
 	}
 	for (int i = 0; i < drawbacks.count; i++) {
 		struct words affected = { 0 };
