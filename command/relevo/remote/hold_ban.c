@@ -15,6 +15,7 @@
 #include "cluster/cib_draft.h"
 #include "cluster/node_status.h"
 #include "cluster/session.h"
+#include "remote/host_facts.h"
 #include "remote/plan_run.h"
 #include "remote/ssh.h"
 
@@ -79,15 +80,14 @@ static bool is_down(const char *host)
 /* The host is asked first, because a command outlives a stop of Pacemaker. */
 static bool has_ended(const char *resource, const char *self, const char *host)
 {
-	struct deadline deadline = deadline_in(SSH_TIMEOUT_MS);
-	struct host_call call = { .host = host,
-		.commands = shell_command("relevo_is_unlocked %s", name_lock(resource, host)) };
+	const struct commands query =
+		shell_command("relevo_is_unlocked %s", name_lock(resource, host));
+	int status;
 
 	if (host_name_equal(host, self))
 		return true; /* the caller has the lock */
-	host_call_all(self, &call, 1, &deadline);
-	free(call.text);
-	return call.status < 0 ? is_down(host) : call.status == 0;
+	status = host_ask_each(self, &(struct words){ &host, 1 }, query, SSH_TIMEOUT_MS)->status;
+	return status < 0 ? is_down(host) : status == 0;
 }
 
 static enum exit_code refuse_busy(const char *resource, const char *host)
@@ -159,14 +159,10 @@ enum exit_code hold_ban_delete(const struct hold_ban *ban)
  */
 static const char *find_primary(const char *self, struct words *hosts, struct commands query)
 {
-	struct host_call *calls = arena_alloc(((size_t)hosts->count + 1) * sizeof(*calls));
-	struct deadline deadline = deadline_in(SSH_TIMEOUT_MS);
+	const struct host_call *calls = host_ask_each(self, hosts, query, SSH_TIMEOUT_MS);
 	struct words answering = { 0 };
 	const char *found = NULL;
 
-	for (int i = 0; i < hosts->count; i++)
-		calls[i] = (struct host_call){ .host = hosts->word[i], .commands = query };
-	host_call_all(self, calls, hosts->count, &deadline);
 	for (int i = 0; i < hosts->count; i++) {
 		const char *role = calls[i].status == 0 ? strstr(calls[i].text, "Primary") : NULL;
 
@@ -174,7 +170,6 @@ static const char *find_primary(const char *self, struct words *hosts, struct co
 			found = calls[i].host;
 		if (calls[i].status >= 0)
 			words_add(&answering, calls[i].host);
-		free(calls[i].text);
 	}
 	*hosts = answering;
 	return found;

@@ -254,21 +254,30 @@ enum exit_code host_facts_read(
 	return code;
 }
 
-const struct host_facts *host_facts_try(
-	const char *self, const struct words *hosts, struct commands query)
+const struct host_call *host_ask_each(
+	const char *self, const struct words *hosts, struct commands query, long timeout_ms)
 {
 	struct host_call *calls = arena_alloc((size_t)hosts->count * sizeof(*calls));
-	struct host_facts *facts = arena_alloc((size_t)hosts->count * sizeof(*facts));
-	struct deadline deadline = deadline_in(20000);
+	struct deadline deadline = deadline_in(timeout_ms);
 
 	for (int i = 0; i < hosts->count; i++)
 		calls[i] = (struct host_call){ .host = hosts->word[i], .commands = query };
 	if (hosts->count)
 		host_call_all(self, calls, hosts->count, &deadline);
+	for (int i = 0; i < hosts->count; i++)
+		arena_own(calls[i].text);
+	return calls;
+}
+
+const struct host_facts *host_facts_try(
+	const char *self, const struct words *hosts, struct commands query)
+{
+	const struct host_call *calls = host_ask_each(self, hosts, query, 20000);
+	struct host_facts *facts = arena_alloc((size_t)hosts->count * sizeof(*facts));
+
 	for (int i = 0; i < hosts->count; i++) {
 		host_facts_parse(&facts[i], calls[i].host, calls[i].text);
 		facts[i].has_failed = calls[i].status != 0;
-		free(calls[i].text);
 	}
 	return facts;
 }

@@ -52,6 +52,10 @@ struct host_facts {
 enum exit_code host_ask_all(struct host_call calls[], const char *self, const char *const hosts[],
 	int count, struct commands commands);
 
+/* The same for hosts that need not answer. The calls and their replies are in the arena. */
+const struct host_call *host_ask_each(
+	const char *self, const struct words *hosts, struct commands query, long timeout_ms);
+
 /*
  * Queries several hosts, and reports a failure. host_facts_parse() parses one reply, and is pure.
  */

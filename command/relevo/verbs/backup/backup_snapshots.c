@@ -72,8 +72,7 @@ int backup_snapshots_check_group(const char *group, const struct words *peers, c
 {
 	const struct commands query = shell_command("relevo_group_facts");
 	const char *reply = arena_own(host_run(THIS_HOST, THIS_HOST, query, LVM_TIMEOUT_MS, why));
-	struct host_call *calls = arena_alloc((size_t)peers->count * sizeof(*calls));
-	struct deadline deadline = deadline_in(PEER_TIMEOUT_MS);
+	const struct host_call *calls;
 	const struct host_group *own;
 	struct host_facts here;
 	int r = 0;
@@ -86,13 +85,11 @@ int backup_snapshots_check_group(const char *group, const struct words *peers, c
 		snprintf(why, REASON_MAX, "LVM does not report the volume group '%s'", group);
 		return -1;
 	}
-	for (int i = 0; i < peers->count; i++)
-		calls[i] = (struct host_call){ .host = peers->word[i], .commands = query };
-	host_call_all(THIS_HOST, calls, peers->count, &deadline);
+	calls = host_ask_each(THIS_HOST, peers, query, PEER_TIMEOUT_MS);
 	for (int i = 0; i < peers->count; i++) {
 		struct host_facts peer;
 
-		host_facts_parse(&peer, calls[i].host, arena_own(calls[i].text));
+		host_facts_parse(&peer, calls[i].host, calls[i].text);
 		if (is_shared(own, &peer)) {
 			snprintf(why, REASON_MAX,
 				"%s sees the volume group '%s' too, so a snapshot in it is unsafe",

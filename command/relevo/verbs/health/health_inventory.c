@@ -20,6 +20,7 @@
 #include "guest/hypervisor.h"
 #include "guest/vm_needs.h"
 #include "health/host_network.h"
+#include "remote/host_facts.h"
 #include "remote/reply.h"
 #include "remote/ssh.h"
 #include "remote/volume.h"
@@ -381,18 +382,16 @@ static void survey_addresses(const struct survey *survey)
 static void survey_balancers(const struct survey *survey)
 {
 	served_each (service, survey->cib) {
-		const struct deadline deadline = deadline_in(QUERY_MS);
-		struct host_call call = { .host = survey->self };
+		const struct host_call *call;
 
 		if (!service.balancer || !may_run_here(survey, service.balancer))
 			continue;
-		call.commands = shell_command("relevo_check_balancer_file %s", service.file);
-		host_call_all(survey->self, &call, 1, &deadline);
-		arena_own(call.text);
-		for (int i = 0; call.status == 1 && served_member(&service, i); i++)
+		call = host_ask_each(survey->self, words_split(survey->self),
+			shell_command("relevo_check_balancer_file %s", service.file), QUERY_MS);
+		for (int i = 0; call->status == 1 && served_member(&service, i); i++)
 			add_lack(survey, served_member(&service, i),
 				arena_printf("its file '%s' is unusable: %.*s", service.file,
-					(int)strcspn(call.text, "\n"), call.text));
+					(int)strcspn(call->text, "\n"), call->text));
 	}
 }
 

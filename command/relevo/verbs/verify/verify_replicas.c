@@ -53,23 +53,17 @@ static int read_sizes(struct replicas *replicas, const struct host_call *call)
 int replicas_find(struct replicas *replicas, const char *hosts)
 {
 	const struct words *names = words_split(hosts);
-	struct deadline deadline = deadline_in(QUERY_MS);
-	struct host_call *calls = arena_alloc((size_t)names->count * sizeof(*calls));
+	const struct host_call *calls = host_ask_each(replicas->self, names,
+		shell_command("relevo_replica_sizes %s", replicas->resource), QUERY_MS);
 	int r = 0;
 
 	replicas->hosts = (struct words){ 0 };
 	replicas->volumes = 0;
-	for (int i = 0; i < names->count; i++)
-		calls[i] = (struct host_call){ .host = names->word[i],
-			.commands = shell_command("relevo_replica_sizes %s", replicas->resource) };
-	host_call_all(replicas->self, calls, names->count, &deadline);
-	for (int i = 0; i < names->count; i++) {
-		if (r == 0 && calls[i].status != 0)
+	for (int i = 0; i < names->count && r == 0; i++)
+		if (calls[i].status != 0)
 			r = fail_on_host(replicas, calls[i].host, calls[i].why);
-		else if (r == 0 && calls[i].size)
+		else if (calls[i].size)
 			r = read_sizes(replicas, &calls[i]);
-		free(calls[i].text);
-	}
 	if (r < 0 || replicas->hosts.count >= 2)
 		return r;
 	snprintf(replicas->why, sizeof(replicas->why), "it is up on fewer than two hosts");
