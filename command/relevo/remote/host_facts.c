@@ -129,14 +129,11 @@ static long long find_xen_bytes(const char *lines, const char *name)
 /* Xen's figures replace those of /proc/meminfo, which describe only dom0. */
 static void read_hypervisor(struct host_facts *facts, const char *text)
 {
-	size_t size;
-	const char *part = reply_part(text, "xen", &size);
-	const char *lines = arena_printf("\n%.*s", (int)size, part);
+	const char *lines = arena_printf("\n%s", reply_text(text, "xen"));
 
-	facts->is_xen = size > 0;
-	reply_part(text, "unbooted", &size);
-	facts->has_unbooted_xen = size > 0;
-	facts->cpus = atoi(reply_part(text, "cpus", &size));
+	facts->is_xen = lines[1];
+	facts->has_unbooted_xen = *reply_text(text, "unbooted");
+	facts->cpus = atoi(reply_text(text, "cpus"));
 	if (!facts->is_xen)
 		return;
 	facts->cpus = atoi(find_xen_value(lines, "nr_cpus"));
@@ -220,8 +217,6 @@ xmlDoc *host_read_drbd(const char *text, const char *host)
 
 void host_facts_parse(struct host_facts *ret, const char *host, const char *text)
 {
-	size_t size;
-
 	*ret = (struct host_facts){ .host = host };
 	parse_lines(ret, text, "volumes", read_volume);
 	parse_lines(ret, text, "groups", read_group);
@@ -229,13 +224,12 @@ void host_facts_parse(struct host_facts *ret, const char *host, const char *text
 	parse_lines(ret, text, "sectors", read_sector);
 	parse_lines(ret, text, "memory", read_memory);
 	read_hypervisor(ret, text);
-	reply_part(text, "uring", &size);
-	ret->has_io_uring = size > 0;
+	ret->has_io_uring = *reply_text(text, "uring");
 	ret->states = reply_text(text, "states");
 	ret->ports = reply_text(text, "ports");
-	sscanf(reply_part(text, "name", &size), "%255[^\n\1]", ret->name);
+	sscanf(reply_text(text, "name"), "%255[^\n]", ret->name);
 	if (sscanf(ret->states, "version: %31s", ret->module) != 1)
-		sscanf(reply_part(text, "module", &size), "%31[^\n\1]", ret->module);
+		sscanf(reply_text(text, "module"), "%31[^\n]", ret->module);
 	ret->drbd = host_read_drbd(text, host);
 }
 

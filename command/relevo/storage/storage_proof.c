@@ -149,8 +149,7 @@ enum exit_code proof_check_no_snapshot(
 static struct commands check_host(const struct guest *guest, int host)
 {
 	const struct host_facts *facts = &guest->facts[host];
-	size_t size;
-	const char *version = reply_part(guest->reply[host], "version", &size);
+	const char *version = reply_text(guest->reply[host], "version");
 	struct commands commands = shell_command("relevo_check_file_version %s %s", guest->file,
 		arena_printf("%.*s", (int)strcspn(version, "\n"), version));
 	struct words paths = { 0 };
