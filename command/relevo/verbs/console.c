@@ -42,23 +42,20 @@ static enum exit_code check_device(
 	auto_free char *text = host_run(guest->self, guest->on,
 		shell_command("virsh -c %s dumpxml --domain %s", guest->uri, domain),
 		deadline_left(deadline), reason);
-	xmlDoc *document = text ? xml_read_bare(text, strlen(text)) : NULL;
-	const xmlNode *devices =
-		document ? xml_child(xmlDocGetRootElement(document), "devices") : NULL;
+	xmlDoc *document = text ? arena_own_xml(xml_read_bare(text, strlen(text))) : NULL;
+	const xmlNode *devices = xml_child(xmlDocGetRootElement(document), "devices");
 	const xmlNode *console = xml_child(devices, "console");
-	enum exit_code code = EXIT_OK;
 
 	if (!document)
-		code = cli_error(0, NULL, "libvirt on '%s' does not describe '%s'%s%s", guest->on,
+		return cli_error(0, NULL, "libvirt on '%s' does not describe '%s'%s%s", guest->on,
 			guest->name, text ? "" : ": ", text ? "" : reason);
-	else if (options.screen && !xml_child(devices, "graphics"))
-		code = cli_error(0, "without --screen this opens its serial console",
+	if (options.screen && !xml_child(devices, "graphics"))
+		return cli_error(0, "without --screen this opens its serial console",
 			"'%s' has no screen", guest->name);
-	else if (!options.screen && !xml_is(console, "type", "pty"))
-		code = cli_error(0, "--screen shows its screen",
+	if (!options.screen && !xml_is(console, "type", "pty"))
+		return cli_error(0, "--screen shows its screen",
 			"'%s' has no serial console of type pty", guest->name);
-	xmlFreeDoc(document);
-	return code;
+	return EXIT_OK;
 }
 
 /* Returns only if the program cannot be started. */

@@ -114,20 +114,6 @@ static int run_shell(int socket, void *program)
 	return 1;
 }
 
-/* Returns 0 or -errno. */
-static int start_shell(struct backup_snapshots *snapshots, struct commands commands)
-{
-	const char *program = arena_printf("%s%s", script_preamble, shell_program(commands));
-	int r = guardian_start(&snapshots->shell, run_shell, (void *)program);
-
-	if (r < 0)
-		return r;
-	snapshots->replies = fdopen(fcntl(snapshots->shell.socket, F_DUPFD_CLOEXEC, 0), "r");
-	if (!snapshots->replies)
-		abort();
-	return 0;
-}
-
 /* The rest of the next line that begins with `word`; or NULL at the end, and the first message. */
 static const char *await_reply(
 	const struct backup_snapshots *snapshots, const char *word, char why[REASON_MAX])
@@ -161,14 +147,19 @@ static void await_shell(struct backup_snapshots *snapshots)
 
 long backup_snapshots_create(struct backup_snapshots *snapshots, int id, char why[REASON_MAX])
 {
-	int r = start_shell(snapshots, shell_command("relevo_hold_snapshots %s %d %p",
-					       snapshots->uuid, id, &snapshots->arguments));
+	const char *program = arena_printf("%s%s", script_preamble,
+		shell_program(shell_command("relevo_hold_snapshots %s %d %p", snapshots->uuid, id,
+			&snapshots->arguments)));
+	int r = guardian_start(&snapshots->shell, run_shell, (void *)program);
 	const char *took;
 
 	if (r < 0) {
 		snprintf(why, REASON_MAX, "cannot start a process: %s", strerror(-r));
 		return -1;
 	}
+	snapshots->replies = fdopen(fcntl(snapshots->shell.socket, F_DUPFD_CLOEXEC, 0), "r");
+	if (!snapshots->replies)
+		abort();
 	took = await_reply(snapshots, "ready ", why);
 	if (!took) {
 		await_shell(snapshots);

@@ -153,7 +153,8 @@ static void describe_resource(const struct verify *verify, int mirror)
 		cli_report(replicas.resource, "cannot be verified now: %s", replicas.why);
 	} else if (plan_options.print) {
 		for (int i = 0; i < replicas.volumes; i++)
-			plan_add_commands(&plan, hosts, replicas_checksum_command(&replicas, i))
+			plan_add_commands(&plan, hosts,
+				replicas_checksum_command(replicas.resource, i, replicas.rate))
 				->input = "0 1048576\n";
 		plan_print(&plan, stdout);
 	} else {

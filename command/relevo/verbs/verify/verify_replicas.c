@@ -79,15 +79,10 @@ const char *replicas_role(const struct host_facts *facts, const char *resource)
 	return state->role == DRBD_PRIMARY ? "primary" : "secondary";
 }
 
-static struct commands checksum_command(const char *resource, int volume, long long rate)
+struct commands replicas_checksum_command(const char *resource, int volume, long long rate)
 {
 	return shell_command("relevo_replica_checksums %s %s %d %lld", CHECKSUM_HELPER, resource,
 		volume + 1, rate);
-}
-
-struct commands replicas_checksum_command(const struct replicas *replicas, int volume)
-{
-	return checksum_command(replicas->resource, volume, replicas->rate);
 }
 
 struct reader {
@@ -213,7 +208,8 @@ static int read_regions(void *data, struct region regions[], int count, int samp
 	for (int i = 0; i < reader->hosts; i++)
 		reader->calls[i] = (struct host_call){ .host = reader->calls[i].host,
 			.input = input,
-			.commands = checksum_command(replicas->resource, reader->volume, rate) };
+			.commands = replicas_checksum_command(
+				replicas->resource, reader->volume, rate) };
 	host_call_all(replicas->self, reader->calls, reader->hosts, &deadline);
 	r = check_replies(reader, count * samples);
 	if (r == 0)

@@ -25,7 +25,7 @@ struct replicas {
 int replicas_find(struct replicas *replicas, const char *hosts);
 
 /* The command that prints checksums of a volume on one host. */
-struct commands replicas_checksum_command(const struct replicas *replicas, int volume);
+struct commands replicas_checksum_command(const char *resource, int volume, long long rate);
 
 /* "primary", "secondary" or "role unknown". `facts` may be NULL. */
 const char *replicas_role(const struct host_facts *facts, const char *resource);
