@@ -751,7 +751,7 @@ const struct storage_use *storage_find_remote_use(const struct storage_users *us
 		for (const struct storage_use *use = NULL;
 			(use = storage_next_use(host, path, use));)
 			if ((is_shared || disk_place_of(&host->places, path)->is_shared) &&
-				counts(use, data))
+				(!counts || counts(use, data)))
 				return use;
 	return NULL;
 }

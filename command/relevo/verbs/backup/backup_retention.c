@@ -154,20 +154,13 @@ static const char *find_doubt(const struct storage_users *users)
 	return NULL;
 }
 
-static bool is_any_use(const struct storage_use *use, const void *data)
-{
-	(void)use;
-	(void)data;
-	return true;
-}
-
 /* Who uses a file of a backup, or NULL. A directory on NFS may be used from any host. */
 static const char *find_user(const struct storage_users *users, const char *path, bool is_image)
 {
 	const struct storage_use *use = storage_next_use(users->hosts, path, NULL);
 
 	if (!use)
-		use = storage_find_remote_use(users, path, false, is_any_use, NULL);
+		use = storage_find_remote_use(users, path, false, NULL, NULL);
 	if (use)
 		return use->user->title;
 	return is_image
