@@ -18,7 +18,7 @@
 #define VHD_FIXED 2
 
 /* In qemu's options a comma is written twice. */
-static const char *escape_commas(const char *text)
+const char *image_escape_commas(const char *text)
 {
 	char *escaped = arena_alloc(2 * strlen(text) + 1), *at = escaped;
 
@@ -37,11 +37,11 @@ static const char *format_file(const char *path)
 	size_t length = strcspn(path, ":/");
 
 	if (path[length] != ':')
-		return arena_printf("file.filename=%s", escape_commas(path));
+		return arena_printf("file.filename=%s", image_escape_commas(path));
 	for (size_t i = 0; i < ARRAY_SIZE(url_drivers); i++)
 		if (strlen(url_drivers[i]) == length && strncmp(path, url_drivers[i], length) == 0)
-			return arena_printf(
-				"file.driver=%s,file.url=%s", url_drivers[i], escape_commas(path));
+			return arena_printf("file.driver=%s,file.url=%s", url_drivers[i],
+				image_escape_commas(path));
 	return NULL;
 }
 
@@ -52,7 +52,7 @@ static bool has_vhd(const struct image_source *source)
 
 const char *image_source_options(const struct image_source *source)
 {
-	const char *options = arena_printf("driver=%s,", escape_commas(source->format));
+	const char *options = arena_printf("driver=%s,", image_escape_commas(source->format));
 	const char *file = format_file(source->path);
 
 	for (int i = 0; i < source->vhd_depth; i++)
@@ -62,7 +62,7 @@ const char *image_source_options(const struct image_source *source)
 	if (source->length)
 		return arena_printf(
 			"%sfile.driver=raw,file.offset=%lld,file.size=%lld,file.file.driver=file,file.file.filename=%s",
-			options, source->offset, source->length, escape_commas(source->path));
+			options, source->offset, source->length, image_escape_commas(source->path));
 	return file ? arena_printf("%s%s", options, file) : NULL;
 }
 

@@ -14,6 +14,9 @@ struct image_source {
 	int vhd_depth;            /* which of its backing files is a VHD, from 1; 0: none */
 };
 
+/* A comma ends an option of qemu-img, and ",," is a literal comma. */
+const char *image_escape_commas(const char *text);
+
 /* The value for --image-opts. NULL for a URL whose protocol has no option that takes it whole. */
 const char *image_source_options(const struct image_source *source);
 

@@ -16,6 +16,7 @@
 #include "guest/guest_xml.h"
 #include "guest/hypervisor.h"
 #include "guest/image.h"
+#include "guest/image_source.h"
 #include "ocf/param.h"
 #include "remote/plan_run.h"
 #include "remote/volume_hold.h"
@@ -307,19 +308,6 @@ static enum exit_code abort_copy(
 	return EXIT_PROBLEM;
 }
 
-/* A comma ends an option of qemu-img, and ",," is a literal comma. */
-static const char *escape_commas(const char *text)
-{
-	char *escaped = arena_alloc(2 * strlen(text) + 1), *at = escaped;
-
-	for (; *text; text++) {
-		if (*text == ',')
-			*at++ = ',';
-		*at++ = *text;
-	}
-	return escaped;
-}
-
 /* Writes the image of a disk. `from` has the options of qemu-img for it. 0, or -EIO and why. */
 static int write_image(
 	struct backup *backup, const char *disk, const char *from, char why[REASON_MAX])
@@ -395,7 +383,8 @@ static const char *write_disks(struct backup *backup, char why[REASON_MAX])
 /* A device is read past the page cache, which does not see the writes of Xen or of other hosts. */
 static const char *describe_source(const struct vm_reference *disk, long long size)
 {
-	const char *format = escape_commas(disk->format), *path = escape_commas(disk->path);
+	const char *format = image_escape_commas(disk->format),
+		   *path = image_escape_commas(disk->path);
 
 	if (disk->is_file)
 		return arena_printf("driver=%s,file.driver=file,file.filename=%s", format, path);
@@ -463,7 +452,8 @@ static enum exit_code copy_disks(struct backup *backup)
 		words_add(&backup->sources,
 			arena_printf("driver=nbd,export=%s,server.type=unix,server.path=%s",
 				backup->disks.word[i],
-				escape_commas(backup_find_item(&backup->job, "socket") ?: "")));
+				image_escape_commas(
+					backup_find_item(&backup->job, "socket") ?: "")));
 	failed = write_disks(backup, why);
 	if (failed)
 		return abort_copy(backup, failed, why);
