@@ -105,9 +105,9 @@ const struct storage_use *storage_next_use(
 	struct storage_host *host, const char *path, const struct storage_use *last);
 
 /*
- * The first use on another host than the first that `counts` accepts, or NULL. Other hosts reach
- * the same data only through a shared file system, unless the caller knows that the path
- * `is_shared`.
+ * The first use on another host than the first that `counts` (NULL: any) accepts, or NULL. Other
+ * hosts reach the same data only through a shared file system, unless the caller knows that the
+ * path `is_shared`.
  */
 const struct storage_use *storage_find_remote_use(const struct storage_users *users,
 	const char *path, bool is_shared,
