@@ -136,7 +136,7 @@ static void add_host(
 		"</resource></config>";
 	static const char reply[] =
 		"\1file\n%s\1job\nJob type:  None\n\1disks\n Target   Capacity\n vda  1073741824  1\n"
-		"\1bridges\n/sys/class/net/br1/bridge\n\1running\n%s\1defined\ng5\n\1other /etc/relevo/g1.xml\n%s"
+		"\1bridges\nbr1 linux\n\1running\n%s\1defined\ng5\n\1other /etc/relevo/g1.xml\n%s"
 		"\1/etc/drbd.d/all.res\nresource r1 { device /dev/drbd1; }\n"
 		"resource r5 {\n\tdevice /dev/drbd5; # }\n\ton a { }\n}\n";
 	auto_free char *text = NULL;
@@ -482,7 +482,8 @@ static void test_card(void)
 	auto_free char *in = change("net=+br1", "", 1077936128, good);
 	auto_free char *out = change("net=-52:54:00:00:00:05", "", 1077936128, good);
 
-	ok(in && strstr(in, "'<interface type=\"bridge\"><source bridge=\"br1\"/>"),
+	ok(in && strstr(in, "'<interface type=\"bridge\">") &&
+			strstr(in, "<source bridge=\"br1\"/>"),
 		"a card is plugged into the running guest");
 	ok(!out, "one that it has not cannot be pulled");
 }

@@ -324,12 +324,6 @@ const char *guest_job(const struct guest *guest, int host)
 	return at && sscanf(at, "Operation: %63[^\n]", name) == 1 ? arena_printf("%s", name) : "";
 }
 
-bool guest_has_bridge(const struct guest *guest, int host, const char *name)
-{
-	return strstr(reply_text(guest->reply[host], "bridges"),
-		arena_printf("/sys/class/net/%s/bridge\n", name));
-}
-
 bool guest_is_defined(const struct guest *guest, int host)
 {
 	struct words names = reply_lines(guest->reply[host], "defined");

@@ -82,8 +82,6 @@ bool guest_definitions_match(const struct guest *guest);
 /* The libvirt job that is active for the VM on a host, such as "Backup", or "". */
 const char *guest_job(const struct guest *guest, int host);
 
-bool guest_has_bridge(const struct guest *guest, int host, const char *name);
-
 /* True if the VM is a persistent libvirt domain on the host. */
 bool guest_is_defined(const struct guest *guest, int host);
 

@@ -91,6 +91,7 @@ static void renew_nic(xmlNode *nic)
 	fill_random(bytes, sizeof(bytes));
 	snprintf(address, sizeof(address), "52:54:00:%02x:%02x:%02x", bytes[0], bytes[1], bytes[2]);
 	xml_remove_all(nic, "target"); /* the name of the tap device on the host */
+	xml_set(xml_child(xml_child(nic, "virtualport"), "parameters"), "interfaceid", NULL);
 	xml_remove_all(nic, "mac");
 	xml_add(nic, "mac", "address", address, NULL);
 	if (xml_is(nic, "type", "hostdev"))

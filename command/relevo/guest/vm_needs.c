@@ -182,7 +182,8 @@ static void add_interface(struct collector *collector, struct vm_reference nic)
 			collector->starts_networks ? "defined-network" : "network", collector->uri,
 			nic.network);
 	else if (xml_is(nic.element, "type", "bridge"))
-		require(collector, bridge_classes, "interface", "-", nic.bridge);
+		require(collector, bridge_classes, "interface",
+			bridge_classes & NEED_STRICT ? "-" : "bridge", nic.bridge);
 	else if (xml_is(nic.element, "type", "direct"))
 		require(collector, NEED_SETUP, "interface", "-", nic.link);
 	else if (!xml_is(nic.element, "type", "user"))

@@ -108,8 +108,7 @@ relevo_guest_facts() (
 	relevo_own_definition "$file"
 	relevo_part seed
 	relevo_seed_owner "/var/lib/libvirt/images/$domain-seed.iso"
-	relevo_part bridges
-	ls -d /sys/class/net/*/bridge 2>/dev/null || :
+	relevo_bridge_facts
 	relevo_part running
 	code=0
 	timeout 20 virsh -c "$uri" dumpxml "$domain" 2>/dev/null || code=$?

@@ -78,10 +78,44 @@ relevo_check_security_model() (
 		relevo_fail "libvirt has no security driver '$2' (delete the <seclabel>)"
 )
 
-# URI BRIDGE: before version 11, libvirt can set a VLAN tag only on Open vSwitch.
+# Prints a line "NAME KIND" for each bridge. A Linux bridge is "private" if libvirt or a container engine has made it for
+# this host's own guests, and "unused" without a port and an address.
+relevo_list_bridges() (
+	for path in /sys/class/net/*/bridge; do
+		[ -d "$path" ] || continue
+		name=${path#/sys/class/net/} && name=${name%/bridge}
+		case $name in
+		virbr* | docker* | lx[cd]br* | incusbr* | podman* | cni*) kind=private ;;
+		*) [ -n "$(ls "/sys/class/net/$name/brif"; ip -o address show dev "$name" scope global)" ] && kind=linux || kind=unused ;;
+		esac
+		printf '%s %s\n' "$name" $kind
+	done 2>/dev/null
+	ovs-vsctl --timeout=5 list-br 2>/dev/null | sed 's/$/ openvswitch/'
+)
+
+# The bridges, and a line "NETWORK ADDRESS/LENGTH" for each address of the host: see guest/bridges.h. An internal port of
+# Open vSwitch, or a VLAN interface, is in a network of the bridge below it.
+relevo_bridge_facts() (
+	bridges=$(relevo_list_bridges)
+	relevo_part bridges
+	printf '%s\n' "$bridges"
+	relevo_part networks
+	vlans=$(ip -d -o link show type vlan 2>/dev/null | sed -n 's/^[0-9]*: \([^@]*\)@\([^:]*\):.* vlan protocol [^ ]* id \([0-9]*\).*/\1 \2.\3/p')
+	ip -o address show scope global 2>/dev/null | while read -r _ link _ address _; do
+		network=${vlans:+$(printf '%s\n' "$vlans" | awk -v link="$link" '$1 == link { print $2 }')}
+		if [ "${bridges% openvswitch}" != "$bridges" ] && switch=$(ovs-vsctl --timeout=5 port-to-br "$link" 2>/dev/null); then
+			network=$switch$(ovs-vsctl --timeout=5 get port "$link" tag | sed -n 's/^[1-9]/.&/p')
+		fi
+		printf '%s %s\n' "${network:-$link}" "$address"
+	done
+)
+
+# URI BRIDGE: before version 11, libvirt can set a VLAN tag only on Open vSwitch. A bridge that does not filter ignores it.
 relevo_check_vlan() (
 	[ "$(virsh -c "$1" version | sed -n 's/^Using library: libvirt \([0-9]*\).*/\1/p')" -ge 11 ] ||
-		relevo_fail "libvirt cannot set a VLAN tag on the Linux bridge '$2' (--bridge=NETWORK:BRIDGE takes a bridge of that VLAN)"
+		relevo_fail "libvirt cannot set a VLAN tag on the Linux bridge '$2' before version 11 (use Open vSwitch, or a bridge on that VLAN without a tag)" || exit
+	! grep -qsx 0 "/sys/class/net/$2/bridge/vlan_filtering" ||
+		relevo_fail "the bridge '$2' would ignore a VLAN tag (switch on its vlan_filtering, and allow the VLAN on its uplink)"
 )
 
 # BRIDGE

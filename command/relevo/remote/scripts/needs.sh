@@ -39,9 +39,13 @@ relevo_check_defined_network() (
 	virsh -c "$1" net-uuid "$2" >/dev/null 2>&1 || relevo_fail "libvirt has no network '$2' (virsh net-define creates it)"
 )
 
-# NAME OPTION: the administrator's hook may create the interface when the VM starts.
+# NAME OPTION KIND: KIND is "bridge" or "-". The administrator's hook may create the interface when the VM starts.
 relevo_check_interface() (
-	[ ! -e "/sys/class/net/$1" ] || exit 0
+	if [ -e "/sys/class/net/$1" ]; then
+		[ "${3-}" != bridge ] || relevo_list_bridges | cut -d ' ' -f 1 | grep -qxF -e "$1" ||
+			relevo_fail "the interface '$1' is not a bridge${2:+ (choose a bridge with $2)}"
+		exit
+	fi
 	for hook in /etc/libvirt/hooks/qemu /etc/libvirt/hooks/libxl /etc/libvirt/hooks/*.d/*; do
 		[ "${hook##*/}" = relevo ] || ! grep -qsFw -e "$1" "$hook" ||
 			relevo_unchecked "there is no interface '$1' now, but the hook $hook names it" || exit
@@ -77,7 +81,7 @@ relevo_check_need() (
 	locks) relevo_check_file_locks "$3" ;;
 	errors) relevo_check_file_errors "$3" ;;
 	migration) relevo_check_file_migration "$3" ;;
-	interface) relevo_check_interface "$3" "${4-}" ;;
+	interface) relevo_check_interface "$3" "${4-}" "$2" ;;
 	defined-network) relevo_ask_libvirt relevo_check_defined_network "$2" "$3" ;;
 	network)
 		remedy=${4:+$4 takes a bridge instead}

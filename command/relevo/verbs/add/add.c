@@ -249,10 +249,10 @@ static const struct param rows[] = {
 	},
 	{
 		.name = "bridge",
-		.value_name = "[NETWORK:]NAME,...",
+		.value_name = "[NETWORK:]NAME[.VLAN],...",
 		.str = &add_options.bridge,
 		.summary =
-			"Bridge for the network card. The default is the bridge of the other VMs. For an imported VM with several networks, give a bridge for each, such as WAN:br0,LAN:br1.",
+			"Bridge for the network card, of Linux or Open vSwitch, with an optional VLAN tag: ovs0.42. The default is the bridge with the network of --address, or else that of the other VMs, or else the only one. For an imported VM with several networks, give a bridge for each, such as WAN:br0,LAN:br1.",
 	},
 	{
 		.name = "no-start",
@@ -620,6 +620,8 @@ static void describe_plan(const struct add *add)
 		format_size(add->memory), add->vcpus, add->vcpus == 1 ? "" : "s",
 		add_options.like ? ", otherwise like " : "",
 		add_options.like ? add_options.like : "");
+	if (add->networks.count)
+		printf("  %-*s  %s\n", width, "network", words_join(&add->networks, ", "));
 	printf("  %-*s  %s%s%s%s\n", width, "cluster", add->name,
 		add->storage.kind->is_shared ? "" : " and its DRBD resource",
 		add->model ? ", with the options of " : "",

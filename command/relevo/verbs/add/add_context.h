@@ -75,7 +75,9 @@ struct add {
 	const xmlNode *model; /* the VM whose options are copied; or NULL */
 	long long memory;     /* bytes */
 	long vcpus;
-	char uuid[37], mac[18], bridge[64];
+	char uuid[37], mac[18];
+	const char *bridge;     /* the network of a generated card: see guest/bridges.h */
+	struct words networks;  /* of all cards that are plugged in */
 	const char *variables;  /* the file of its UEFI variables, or NULL */
 	bool cannot_migrate;    /* live; a note has the reason */
 	struct words notes;     /* what the user should know before agreeing */

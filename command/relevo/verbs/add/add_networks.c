@@ -4,10 +4,9 @@
 
 #include "cli/common.h"
 #include "cli/xml_edit.h"
-#include "guest/guest_parts.h"
+#include "guest/bridges.h"
 #include "guest/hypervisor.h"
 #include "guest/vm_definition.h"
-#include "remote/reply.h"
 
 /* What --bridge says. */
 struct bridge_map {
@@ -81,8 +80,8 @@ static const char *find_mapped(const struct bridge_map *map, const char *network
 
 static void add_once(struct words *list, const char *word)
 {
-	if (*word && !words_contain(list, word))
-		words_add(list, word);
+	if (*word)
+		words_add_once(list, word);
 }
 
 static struct words list_packaged_networks(const struct ovf *ovf)
@@ -94,48 +93,41 @@ static struct words list_packaged_networks(const struct ovf *ovf)
 	return networks;
 }
 
-/* The bridge of the model's first NIC. */
-static void find_model_bridge(const struct add *add, char ret[64])
+/* The network of a card that is on a bridge, and not in several VLANs; otherwise "". */
+static const char *name_plain_network(const xmlNode *nic)
 {
-	const struct vm_definition *model = guest_resource_definition(&add->guest, 0, add->model);
+	const char *network = bridges_name_network(nic);
+	bool is_trunk = strchr(network, ':') || xml_is(xml_child(nic, "vlan"), "trunk", "yes");
+	const xmlNode *tag = xml_child(xml_child(nic, "vlan"), "tag");
 
-	snprintf(ret, 64, "%s",
-		vm_reference_of(vm_first_device(model ? model->domain : NULL, "interface")).bridge);
+	if (!xml_is(nic, "type", "bridge") || is_trunk || (tag && xml_next(tag, "tag")))
+		return "";
+	return network;
+}
+
+static enum exit_code connect_nic(struct add *add, xmlNode *nic, const char *network)
+{
+	return bridges_connect(&add->plan, &add->guest, nic, network);
 }
 
 enum exit_code add_choose_bridge(struct add *add)
 {
-	const struct guest *guest = &add->guest;
+	const struct vm_definition *model = guest_resource_definition(&add->guest, 0, add->model);
 	struct words networks = list_packaged_networks(add->ovf);
 	struct bridge_map map;
-	size_t size;
-	const char *list = reply_part(guest->reply[0], "bridges", &size);
 
 	if (parse_bridges(&networks, &map) != EXIT_OK)
 		return EXIT_REFUSED;
 	if (map.others || map.bridges.count)
-		snprintf(add->bridge, sizeof(add->bridge), "%s",
-			map.others ? map.others : map.bridges.word[0]);
+		add->bridge = map.others ? map.others : map.bridges.word[0];
 	else
-		find_model_bridge(add, add->bridge);
-	while (!*add->bridge &&
-		sscanf(list, " /sys/class/net/%63[^/\1]/bridge", add->bridge) == 1) {
-		list += strcspn(list, "\n");
-		for (int i = 1; i < guest->count; i++)
-			if (!guest_has_bridge(guest, i, add->bridge))
-				*add->bridge = '\0';
-	}
-	words_add(&map.bridges, add->bridge);
-	for (int k = 0; k < map.bridges.count; k++)
-		for (int i = 0; i < guest->count; i++)
-			if (!*map.bridges.word[k] ||
-				!guest_has_bridge(guest, i, map.bridges.word[k]))
-				return cli_error(0,
-					"--bridge=NAME names one that all of its hosts have",
-					"there is no bridge '%s' on '%s'",
-					*map.bridges.word[k] ? map.bridges.word[k] : "for guests",
-					guest->hosts[i]);
-	return EXIT_OK;
+		add->bridge = bridges_choose(&add->guest, &add_options.address,
+			name_plain_network(
+				vm_first_device(model ? model->domain : NULL, "interface")));
+	for (int i = 0; i < map.bridges.count; i++)
+		if (connect_nic(add, NULL, map.bridges.word[i]) != EXIT_OK)
+			return EXIT_REFUSED;
+	return add->bridge ? connect_nic(add, NULL, add->bridge) : EXIT_REFUSED;
 }
 
 static void note_joined(struct add *add, const struct words *networks, const char *bridge)
@@ -156,13 +148,13 @@ static const char *find_first_network(const struct ovf *ovf)
 }
 
 /* `xen_model` is that of all cards on Xen, where it may be empty; NULL for KVM. */
-static xmlNode *write_packaged_nic(
-	xmlNode *devices, const struct ovf_nic *card, const char *bridge, const char *xen_model)
+static xmlNode *write_packaged_nic(struct add *add, xmlNode *devices, const struct ovf_nic *card,
+	const char *bridge, const char *xen_model)
 {
 	xmlNode *nic = xml_add(devices, "interface", "type", "bridge", NULL);
 	const char *model = xen_model ? xen_model : card->model;
 
-	xml_add(nic, "source", "bridge", bridge, NULL);
+	connect_nic(add, nic, bridge); /* add_choose_bridge() has checked it */
 	if (*card->mac)
 		xml_add(nic, "mac", "address", card->mac, NULL);
 	if (*model)
@@ -171,7 +163,7 @@ static xmlNode *write_packaged_nic(
 	return nic;
 }
 
-void add_write_packaged_nics(struct add *add, xmlNode *devices)
+static void write_packaged_nics(struct add *add, xmlNode *devices)
 {
 	const xmlNode *old_model = xml_child(xml_child(devices, "interface"), "model");
 	const char *xen_model =
@@ -191,14 +183,14 @@ void add_write_packaged_nics(struct add *add, xmlNode *devices)
 
 		if (card->is_connected &&
 			(mapped || map.others || (is_first && !map.networks.count))) {
-			write_packaged_nic(devices, card, bridge, xen_model);
+			write_packaged_nic(add, devices, card, bridge, xen_model);
 			add_note(add, "%s is connected to '%s'", name, bridge);
 			add_once(&joined, mapped ? "" : card->network);
 			continue;
 		}
 		if (!xen_model) /* Xen ignores <link> */
-			xml_add(write_packaged_nic(devices, card, bridge, NULL), "link", "state",
-				"down", NULL);
+			xml_add(write_packaged_nic(add, devices, card, bridge, NULL), "link",
+				"state", "down", NULL);
 		add_note(add, "%s is %s, %s", name, xen_model ? "left out" : "unplugged",
 			card->is_connected
 				? "because that network has no bridge (--bridge=NETWORK:BRIDGE,...)"
@@ -207,29 +199,70 @@ void add_write_packaged_nics(struct add *add, xmlNode *devices)
 	note_joined(add, &joined, add->bridge);
 }
 
-/* The bridge, libvirt network or device of a card, with its port group and VLAN: "ovs0.42". */
-static const char *name_network(const xmlNode *nic)
+void add_write_nics(struct add *add, xmlNode *devices)
 {
-	struct vm_reference card = vm_reference_of(nic);
-	const xmlNode *source = card.source;
-	const char *name = arena_printf("%s", *card.network  ? card.network
-					      : *card.bridge ? card.bridge
-							     : card.link);
-
-	if (*xml_get(source, "portgroup"))
-		name = arena_printf("%s.%s", name, xml_get(source, "portgroup"));
-	xml_each (tag, xml_child(nic, "vlan"), "tag")
-		name = arena_printf("%s.%s", name, xml_get(tag, "id"));
-	return name;
+	if (add->ovf)
+		write_packaged_nics(add, devices);
+	else /* add_choose_bridge() has checked it */
+		connect_nic(add, xml_child(devices, "interface"), add->bridge);
 }
 
-static void move_nic(xmlNode *nic, const char *bridge)
+/* Xen's script for Open vSwitch takes BRIDGE.VLAN or BRIDGE:TRUNK:TRUNK as the bridge's name. */
+static void convert_xen_vlans(xmlNode *nic)
 {
-	xml_set(nic, "type", "bridge");
-	xml_set(nic, "trustGuestRxFilters", NULL);
-	xml_remove_all(nic, "source");
-	xml_remove_all(nic, "virtualport");
-	xml_add(nic, "source", "bridge", bridge, NULL);
+	const char *at = strpbrk(vm_reference_of(nic).bridge, ".:");
+	xmlNode *vlan;
+
+	if (!at || xml_child(nic, "vlan") ||
+		!strstr(xml_get(xml_child(nic, "script"), "path"), "openvswitch"))
+		return;
+	vlan = xml_add(nic, "vlan", NULL);
+	xml_set(vlan, "trunk", *at == ':' ? "yes" : NULL);
+	for (; at; at = *at == ':' ? strchr(at + 1, ':') : NULL)
+		xml_add(vlan, "tag", "id", arena_printf("%d", atoi(at + 1)), NULL);
+}
+
+/* guest_check_dependencies() refuses a bridge that no host has, unless a hook creates it. */
+static enum exit_code move_nic(struct add *add, xmlNode *nic, const char *network)
+{
+	if (bridges_have_network(&add->guest, network))
+		return connect_nic(add, nic, network);
+	bridges_connect_unchecked(nic, network);
+	return EXIT_OK;
+}
+
+static enum exit_code map_nic(struct add *add, xmlNode *nic, const char *old, const char *network)
+{
+	bool had_tag = xml_child(nic, "vlan");
+
+	xml_remove_all(nic, "vlan");
+	if (move_nic(add, nic, network) != EXIT_OK)
+		return EXIT_REFUSED;
+	add_note(add, "its network '%s' moves to the bridge '%s'", old, network);
+	if (had_tag && !xml_child(nic, "vlan"))
+		add_note(add, "the VLAN tag of '%s' is dropped, so '%s' must lead to that VLAN",
+			old, network);
+	return EXIT_OK;
+}
+
+/*
+ * A card that --bridge does not move. The first one of a copy gets --address, and so its network.
+ * A bridge of an old site may have the name of one that belongs to Open vSwitch here.
+ */
+static enum exit_code keep_nic(struct add *add, xmlNode *nic, bool is_first)
+{
+	const char *old = name_plain_network(nic), *network = old;
+
+	if (*old && is_first && add_options.like)
+		network = bridges_choose(&add->guest, &add_options.address, old);
+	if (!network)
+		return EXIT_REFUSED;
+	if (strcmp(network, old) != 0)
+		return map_nic(add, nic, old, network);
+	if (xml_child(nic, "virtualport") || xml_child(nic, "script") ||
+		!bridges_is_switch(&add->guest, vm_reference_of(nic).bridge))
+		return EXIT_OK;
+	return connect_nic(add, nic, arena_printf("%s", vm_reference_of(nic).bridge));
 }
 
 /* The networks that a file names are those of another site, so --import moves all cards. */
@@ -238,29 +271,31 @@ enum exit_code add_move_nics(struct add *add, xmlNode *devices)
 	struct words networks = { 0 }, joined = { 0 };
 	xmlNode *first = xml_child(devices, "interface");
 	struct bridge_map map;
+	enum exit_code code = EXIT_OK;
 	bool has_others = false;
 
 	if (!first && add_options.bridge)
 		add_note(add, "--bridge has no effect, because it has no network card");
 	xml_each (nic, devices, "interface")
-		add_once(&networks, name_network(nic));
+		add_once(&networks, bridges_name_network(nic));
 	if (parse_bridges(&networks, &map) != EXIT_OK)
 		return EXIT_REFUSED;
-	for (xmlNode *nic = first; nic; nic = xml_next(nic, "interface")) {
-		const char *network = name_network(nic), *bridge = find_mapped(&map, network);
+	for (xmlNode *nic = first; nic && code == EXIT_OK; nic = xml_next(nic, "interface")) {
+		const char *network = bridges_name_network(nic);
+		const char *bridge = find_mapped(&map, network);
 
 		if (bridge) {
-			add_note(add, "its network '%s' moves to the bridge '%s'", network, bridge);
-			if (xml_child(nic, "vlan"))
-				add_note(add,
-					"the VLAN tag of '%s' is dropped, so '%s' must lead to that VLAN",
-					network, bridge);
-			xml_remove_all(nic, "vlan");
-			move_nic(nic, bridge);
+			convert_xen_vlans(nic);
+			code = map_nic(add, nic, network, bridge);
 		} else if (map.others && (add_options.import || nic == first)) {
 			has_others = true;
-			add_once(&joined, xml_child(nic, "vlan") ? "" : network);
-			move_nic(nic, map.others);
+			convert_xen_vlans(nic);
+			code = move_nic(add, nic, map.others);
+			if (!xml_child(nic, "vlan") ||
+				strcmp(bridges_name_network(nic), map.others) == 0)
+				add_once(&joined, network);
+		} else {
+			code = keep_nic(add, nic, nic == first);
 		}
 	}
 	if (has_others)
@@ -269,5 +304,24 @@ enum exit_code add_move_nics(struct add *add, xmlNode *devices)
 			add_options.import ? "network cards move" : "first network card moves",
 			map.others);
 	note_joined(add, &joined, map.others);
-	return EXIT_OK;
+	return code;
+}
+
+void add_list_networks(struct add *add, const xmlNode *domain)
+{
+	struct words expected = bridges_find_address(&add->guest, &add_options.address);
+	bool may_be_reachable = !expected.count;
+
+	vm_each_device (nic, domain, "interface") {
+		const char *network = name_plain_network(nic.element);
+
+		if (xml_is(xml_child(nic.element, "link"), "state", "down"))
+			continue;
+		add_once(&add->networks, bridges_name_network(nic.element));
+		may_be_reachable |= !*network || words_contain(&expected, network);
+	}
+	if (!may_be_reachable)
+		add_note(add,
+			"warning: its address is in the network of '%s', where it has no card",
+			expected.word[0]);
 }

@@ -10,19 +10,19 @@
 #include "cli/common.h"
 #include "verbs/add/add_context.h"
 
-/*
- * For a definition that relevo generates: sets `bridge` to that of --bridge, or else the model's,
- * or else the first that all hosts have.
- */
+/* For a definition that relevo generates: sets `bridge` to that of --bridge, or chooses one. */
 enum exit_code add_choose_bridge(struct add *add);
 
 /*
- * Replaces the cards by those of the package. Without --bridge, only the first network gets a
- * bridge, and the cards in any other are unplugged.
+ * Connects the card of such a definition, or replaces it by those of the package. Without --bridge,
+ * only the first network of a package gets a bridge, and the cards in any other are unplugged.
  */
-void add_write_packaged_nics(struct add *add, xmlNode *devices);
+void add_write_nics(struct add *add, xmlNode *devices);
 
 /* Applies --bridge to the cards of an existing definition. */
 enum exit_code add_move_nics(struct add *add, xmlNode *devices);
+
+/* Sets `networks`, and warns if --address belongs to another one. */
+void add_list_networks(struct add *add, const xmlNode *domain);
 
 #endif

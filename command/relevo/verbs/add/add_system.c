@@ -61,6 +61,8 @@ static void complete_macs(struct add *add, const xmlNode *domain)
 		if (*old && !add_is_in_use(add, old))
 			continue;
 		choose_mac(add, address);
+		xml_set(xml_child(xml_child(nic, "virtualport"), "parameters"), "interfaceid",
+			NULL);
 		if (*old)
 			add_note(add, "it gets the MAC address %s, because another VM has %s",
 				address, old);
@@ -144,8 +146,8 @@ static xmlDoc *build_xen_definition(struct add *add)
 		return NULL;
 	if (!add_options.like)
 		write_lifecycle_actions(xmlDocGetRootElement(document));
-	if (add->ovf)
-		add_write_packaged_nics(add, xml_child(xmlDocGetRootElement(document), "devices"));
+	if (!add_options.like)
+		add_write_nics(add, xml_child(xmlDocGetRootElement(document), "devices"));
 	add_write_xen_drives(add, xmlDocGetRootElement(document));
 	if (xml_has_text(xml_child(xml_child(xmlDocGetRootElement(document), "os"), "type"), "hvm"))
 		add_write_boot_order(xmlDocGetRootElement(document));
@@ -165,11 +167,10 @@ static xmlDoc *build_definition(struct add *add, const struct capabilities *host
 		document = add_copy_definition(add);
 	else
 		document = add_choose_bridge(add) == EXIT_OK ? run_virt_install(add) : NULL;
-	if (document && add->ovf)
-		add_write_packaged_nics(add, xml_child(xmlDocGetRootElement(document), "devices"));
 	if (document && !add_options.like) {
 		xmlNode *domain = xmlDocGetRootElement(document);
 
+		add_write_nics(add, xml_child(domain, "devices"));
 		if (add_lacks_ahci(add)) /* q35 has no IDE */
 			xml_set(xml_child(xml_child(domain, "os"), "type"), "machine", "pc");
 		guest_choose_machine(domain, hosts);
@@ -470,6 +471,7 @@ enum exit_code add_write_definition(struct add *add)
 		return EXIT_REFUSED;
 	domain = xmlDocGetRootElement(document);
 	keep_uuid(add, domain);
+	add_list_networks(add, domain);
 	code = complete_definition(add, domain, &hosts);
 	add->definition = arena_printf("%s\n%s\n", GUEST_UNFINISHED, xml_dump(domain, true));
 	guest_check_dependencies(&add->plan, &add->guest, domain);

@@ -124,7 +124,6 @@ static void write_nic(const struct add *add, xmlNode *devices, const struct xen_
 {
 	xmlNode *nic = xml_add(devices, "interface", "type", "bridge", NULL);
 
-	xml_add(nic, "source", "bridge", add->bridge, NULL);
 	xml_add(nic, "mac", "address", add->mac, NULL);
 	if (kind == &hvm)
 		xml_add(nic, "model", "type", "e1000", NULL);

@@ -7,6 +7,7 @@
 #include "cli/common.h"
 #include "cli/format.h"
 #include "cli/xml_edit.h"
+#include "guest/bridges.h"
 #include "guest/guest.h"
 #include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
@@ -61,8 +62,8 @@ static void generate_mac(const struct guest *guest, char ret[18])
 		bytes[1], bytes[2]);
 }
 
-/* Adds a NIC on a bridge, with the model of the VM's first NIC. Xen hot-plugs no emulated model. */
-static xmlNode *add_nic(const xmlDoc *document, const char *bridge, const char *address)
+/* Adds a NIC with the model of the VM's first NIC. Xen hot-plugs no emulated model. */
+static xmlNode *add_nic(const xmlDoc *document, const char *address)
 {
 	xmlNode *devices = xml_child(xmlDocGetRootElement(document), "devices");
 	const xmlNode *first = xml_child(devices, "interface");
@@ -70,8 +71,6 @@ static xmlNode *add_nic(const xmlDoc *document, const char *bridge, const char *
 	const char *standard = hypervisor_of_domain(xmlDocGetRootElement(document))->nic_model;
 	xmlNode *nic = xmlNewNode(NULL, TEXT("interface"));
 
-	xmlSetProp(nic, TEXT("type"), TEXT("bridge"));
-	xml_add(nic, "source", "bridge", bridge, NULL);
 	xml_add(nic, "mac", "address", address, NULL);
 	if (standard)
 		xml_add(nic, "model", "type", *model ? model : standard, NULL);
@@ -159,7 +158,7 @@ static xmlNode *find_unplugged_nic(
 	const xmlNode *devices = xml_child(xmlDocGetRootElement(definition), "devices");
 	xmlNode *nic = running ? xml_child(devices, "interface") : NULL;
 
-	while (nic && !(strcmp(vm_reference_of(nic).bridge, bridge) == 0 &&
+	while (nic && !(strcmp(bridges_name_network(nic), bridge) == 0 &&
 			      *xml_get(xml_child(nic, "mac"), "address") &&
 			      !find_nic(running, xml_get(xml_child(nic, "mac"), "address"))))
 		nic = xml_next(nic, "interface");
@@ -171,12 +170,15 @@ static enum exit_code attach_nic(
 {
 	xmlNode *nic = change->goal ? find_nic(definition, change->goal)
 				    : find_unplugged_nic(definition, running, bridge);
+	bool is_new = !nic;
 	char address[18];
 
-	if (!nic) {
+	if (is_new) {
 		generate_mac(&change->guest, address);
-		nic = add_nic(definition, bridge, change->goal ? change->goal : address);
+		nic = add_nic(definition, change->goal ? change->goal : address);
 	}
+	if (bridges_connect(&change->plan, &change->guest, is_new ? nic : NULL, bridge) != EXIT_OK)
+		return EXIT_REFUSED;
 	change->goal = arena_printf("%s", xml_get(xml_child(nic, "mac"), "address"));
 	change_describe(change, "net", "a card %s on %s, %s",
 		xml_get(xml_child(nic, "mac"), "address"), bridge,
@@ -204,18 +206,6 @@ static bool detach_nic(
 		plan_hotplug(change, &change->plan, plugged, false);
 	xml_remove(nic);
 	return true;
-}
-
-static enum exit_code add_interface(
-	struct change *change, const char *bridge, xmlDoc *definition, const xmlDoc *running)
-{
-	const struct guest *guest = &change->guest;
-
-	for (int i = 0; i < guest->count; i++)
-		if (!guest_has_bridge(guest, i, bridge))
-			return cli_error(0, "choose one that all of its hosts have",
-				"there is no bridge '%s' on '%s'", bridge, guest->hosts[i]);
-	return attach_nic(change, definition, running, bridge);
 }
 
 static xmlNode *find_target(const xmlDoc *document, const char *name)
@@ -445,7 +435,7 @@ enum exit_code change_devices(struct change *change, const struct change_request
 	else if (request->kind == CHANGE_REMOVE_DISK)
 		code = remove_disk(change, request, definition, running);
 	else if (request->kind == CHANGE_ADD_NIC)
-		code = add_interface(change, request->argument, definition, running);
+		code = attach_nic(change, definition, running, request->argument);
 	else if (!detach_nic(change, definition, running, request->argument))
 		code = cli_error(0, "the addresses are in its file",
 			"'%s' has no network card '%s'", change->guest.name, request->argument);

@@ -27,7 +27,7 @@ extern struct create_options create_options;
 		CREATE_OPTION("zone", "NAME", zone, "the zone"),                                   \
 		CREATE_OPTION("volume-group", "NAME", group, "the volume group"),                  \
 		CREATE_OPTION("folder", "DIRECTORY", folder, "a shared directory for the disks"),  \
-		CREATE_OPTION("bridge", "[NETWORK:]NAME,...", bridge, "the bridges"),              \
+		CREATE_OPTION("bridge", "[NETWORK:]NAME[.VLAN],...", bridge, "the bridges"),       \
 		CREATE_OPTION("cpu", "MODEL", cpu, "the CPU model"),                               \
 		CREATE_OPTION("address", "ADDRESS", address, "the IP address for load balancers")
 
