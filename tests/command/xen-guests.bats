@@ -295,6 +295,16 @@ xen_tools_file() { # NAME [LINE...]
 }
 
 # bats test_tags=night
+@test "an xl guest counts with its memory and not its maxmem, and --xen ignores case" {
+	use_xen
+	xen_tools_file old "memory = 512" "maxmem = 4096" >/etc/xen/old.cfg
+	plan add old --import=/etc/xen/old.cfg --xen=PV --volume-group=/dev/vg/
+	[ "$(planned host_memory) $(planned autoset_utilization_host_memory)" = "512 false" ]
+	planned_definition
+	defines "/domain[memory=4096 and currentMemory=512]"
+}
+
+# bats test_tags=night
 @test "a card's script must exist, and a bridge of Open vSwitch may have a VLAN" {
 	use_xen
 	xen_tools_file old "vif = ['bridge=br0,script=vif-mine']" >/etc/xen/old.cfg

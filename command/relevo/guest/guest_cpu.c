@@ -154,7 +154,7 @@ static xmlNode *replace_cpu(xmlNode *domain, const char *model)
 	xml_set(cpu, "check",
 		strcmp(model, "qemu64") == 0 || xml_is(domain, "type", "qemu") ? "none"
 									       : "partial");
-	if (strcmp(model, "auto") != 0)
+	if (strcasecmp(model, "auto") != 0)
 		xml_set(xml_set_child(cpu, "model", model), "fallback", "forbid");
 	return cpu;
 }
@@ -165,7 +165,7 @@ enum exit_code guest_set_cpu(
 	xmlNode *cpu = replace_cpu(domain, model);
 	const char *why;
 
-	if (strcmp(model, "auto") != 0)
+	if (strcasecmp(model, "auto") != 0)
 		return EXIT_OK;
 	for (int i = 0; i < hosts->guest->count; i++)
 		if (!*hosts->cpu[i])

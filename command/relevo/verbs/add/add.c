@@ -312,11 +312,24 @@ static enum exit_code choose_disk_size(const struct add *add)
 		format_size(size), format_size(add_options.size));
 }
 
+/* LVM's own commands take a volume group as /dev/NAME too. */
+static const char *name_group(const char *text)
+{
+	const char *name = strncmp(text, "/dev/", 5) == 0 ? text + 5 : text;
+	size_t length = strcspn(name, "/");
+
+	return length && !name[length + strspn(name + length, "/")]
+		       ? arena_printf("%.*s", (int)length, name)
+		       : text;
+}
+
 static enum exit_code check_options(struct add *add)
 {
 	const char *name = add->name;
 	enum exit_code code = check_guest_name(name);
 
+	if (add_options.group)
+		add_options.group = name_group(add_options.group);
 	if (code == EXIT_OK && add_options.size_text)
 		code = size_option_parse(
 			"--size=", add_options.size_text, SIZE_OF_DISK, &add_options.size);
@@ -388,8 +401,8 @@ static enum exit_code check_name_unused(const struct guest *guest)
 static long long choose_memory(
 	const struct add *add, const char *definition, size_t length, long long maximum)
 {
-	bool may_grow =
-		add_options.max_memory || (add_options.like && !guest_counts_maximum(add->model));
+	bool may_grow = add_options.max_memory || add->xl.file ||
+			(add_options.like && !guest_counts_maximum(add->model));
 	const char *why;
 	long long kib;
 
@@ -423,6 +436,9 @@ static enum exit_code choose_sizes(struct add *add)
 			add->source_xml ? add->name : add_options.like, add->guest.hosts[0]);
 	if (!add_options.memory)
 		add->memory = choose_memory(add, text, length, size.memory << 20);
+	if (add->xl.file && !add_options.memory && !add_options.max_memory &&
+		add->memory < size.memory << 20)
+		add_options.max_memory = size.memory << 20; /* the maxmem of its file */
 	if (!add_options.vcpus)
 		add->vcpus = (long)size.cpus;
 	return EXIT_OK;

@@ -41,7 +41,7 @@ static const struct xen_kind *const kinds[] = { &pv, &pvh, &hvm };
 static const struct xen_kind *find_requested_kind(void)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(kinds) && add_options.xen; i++)
-		if (strcmp(add_options.xen, kinds[i]->name) == 0)
+		if (strcasecmp(add_options.xen, kinds[i]->name) == 0)
 			return kinds[i];
 	return add_options.xen ? NULL : &hvm;
 }
