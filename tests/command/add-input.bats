@@ -372,3 +372,19 @@ file_disk() { # [MORE [DRIVER-OPTIONS]]
 	run -2 relevo add db $IMAGE --print
 	has "$output" "auto_activation_volume_list in lvm.conf keeps LVM from activating '/dev/vg/db.md'"
 }
+
+# bats test_tags=night
+@test "a VM inherits the shared directory of its model, and without any storage the refusal names --folder" {
+	write_cib "" "" 3
+	stand_in vgs :
+	refused "or name a shared directory with --folder" add web1 --image=system.qcow2
+	plan add web1 --image=system.qcow2 --folder="$WORK/shared"
+	apply_plan web1
+	plan add web2 --image=system.qcow2
+	has "$(input ^relevo_write_private)" "$WORK/shared/web2.qcow2"
+	stand_in vgs 'case $* in *pv_name*) ;; *) echo "vg|$(uname -n)|4398046511104|4194304" ;; esac'
+	plan add web2 --image=system.qcow2 --like=web1
+	has "$(input ^relevo_write_private)" "$WORK/shared/web2.qcow2"
+	plan add web2 --image=system.qcow2 --hosts=kvm-01,kvm-02
+	has "$(input ^relevo_write_private)" /dev/drbd
+}

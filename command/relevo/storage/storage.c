@@ -139,15 +139,11 @@ static enum exit_code discover_directory(struct storage_choice *ret, const struc
 	return code;
 }
 
-/* The directory of a model's first disk, if that is a file and no host has a volume group; or NULL.
- */
-static const char *find_model_directory(const struct guest *guest, const xmlNode *model)
+/* The directory of a model's first disk, if that is a file; or NULL. */
+static const char *find_first_directory(const struct guest *guest, const xmlNode *model)
 {
 	const struct vm_definition *definition = guest_resource_definition(guest, 0, model);
 
-	for (int i = 0; i < guest->count; i++)
-		if (guest->facts[i].groups)
-			return NULL;
 	vm_each_disk (disk, definition ? definition->domain : NULL)
 		if (!disk.is_read_only)
 			return disk.is_file && guest_place_of_path(disk.path) == GUEST_IN_FILE
@@ -156,6 +152,27 @@ static const char *find_model_directory(const struct guest *guest, const xmlNode
 						 disk.path)
 				       : NULL;
 	return NULL;
+}
+
+bool storage_has_groups(const struct guest *guest)
+{
+	for (int i = 0; i < guest->count; i++)
+		if (guest->facts[i].groups)
+			return true;
+	return false;
+}
+
+/* A model's directory wins over a volume group only if the hosts share it. */
+static const char *find_model_directory(const struct guest *guest, const xmlNode *model)
+{
+	const char *directory = find_first_directory(guest, model);
+	struct words hosts = { 0 };
+
+	if (!directory || !storage_has_groups(guest))
+		return directory;
+	if (!storage_is_named_by(model))
+		storage_directory_hosts(&hosts, guest, directory);
+	return hosts.count > 1 ? directory : NULL;
 }
 
 enum exit_code storage_discover(struct storage_choice *ret, const struct guest *guest,

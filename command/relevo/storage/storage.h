@@ -34,6 +34,9 @@ bool storage_is_replicated(const char *path);
 /* True if the parameters of a VM's resource name its storage, so that it can be a model. */
 bool storage_is_named_by(const xmlNode *primitive);
 
+/* True if any host of the VM has a volume group. */
+bool storage_has_groups(const struct guest *guest);
+
 /* Why a drive that is no image of the VM stays when the VM is removed; NULL for a volume. */
 const char *storage_describe_left(const struct guest *guest, const struct guest_disk *disk);
 

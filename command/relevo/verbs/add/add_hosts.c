@@ -31,7 +31,7 @@ static const xmlNode *find_node(const struct guest *guest, int host)
 static const xmlNode *find_storage_model(const struct guest *guest)
 {
 	cib_each_of_agent (vm, xmlDocGetRootElement(guest->cib), domain_agent) {
-		bool suits = storage_is_named_by(vm) &&
+		bool suits = (storage_is_named_by(vm) || !storage_has_groups(guest)) &&
 			     (allow_list_local_host(vm) != NULL) == guest_is_local(guest) &&
 			     !constraints_forbid(vm, guest_nearest_host(guest)->host);
 
@@ -216,6 +216,10 @@ enum exit_code add_choose_hosts(struct add *add)
 			guest->hosts[0], guest->self);
 	code = storage_discover(&add->storage, guest, add_options.directory, add_options.group,
 		find_storage_model(guest));
+	if (code == EXIT_OK && !add->storage.place && !storage_has_groups(guest))
+		return cli_error(0,
+			"create one with vgcreate, or name a shared directory with --folder",
+			"the hosts of '%s' have no volume group", add->name);
 	hosts = add->storage.hosts;
 	if (code == EXIT_OK && !add->storage.kind->is_shared && guest->count > 2)
 		code = choose_pair(add, &hosts);

@@ -76,14 +76,13 @@ static bool is_shared_directory(const struct restore *restore, const char *direc
 	return disk_place_of(&restore->users.hosts->places, directory)->is_shared;
 }
 
-/* relevo add would have to ask. A script that was written before it did gets the VM as it did then.
- */
+/* A script for a release that could not add a VM gets the VM as it did then. */
 static bool stays_outside_cluster(const struct restore *restore)
 {
 	if (role_options.yes || isatty(STDIN_FILENO) || !find_old_directory(restore))
 		return false;
 	cli_report(restore->guest.name,
-		"is restored outside the cluster, because there is no terminal to ask (--yes adds it to the cluster)");
+		"is restored outside the cluster, because there is no terminal (--yes adds it to the cluster)");
 	return true;
 }
 
@@ -162,7 +161,7 @@ static enum exit_code write_workspace(
 	return r == 0 ? EXIT_OK : cli_error(-r, NULL, "cannot write to '%s'", directory);
 }
 
-/* The child has the terminal, for its plan and its question. At Ctrl-C it rolls back. */
+/* The child has the terminal, for its plan. At Ctrl-C it rolls back. */
 static enum exit_code run_command(const struct words *argv)
 {
 	void (*handler)(int);
@@ -191,7 +190,8 @@ enum exit_code restore_create_guest(const struct restore *restore)
 	const char *file = arena_printf("%s/guest.xml", directory);
 	const char *address = read_manifest(restore).address;
 	const char *old_directory = find_old_directory(restore);
-	struct words *argv = words_split("relevo add --no-start");
+	/* It overwrites nothing, so there is nothing to confirm. */
+	struct words *argv = words_split("relevo add --no-start --yes");
 	enum exit_code code;
 
 	if (strchr(name, '/') || *name == '.' || !*name)
@@ -209,8 +209,6 @@ enum exit_code restore_create_guest(const struct restore *restore)
 		cli_report(name, "had the address %s (--address records another)", address);
 		words_add(argv, arena_printf("--address=%s", address));
 	}
-	if (role_options.yes)
-		words_add(argv, "--yes");
 	words_add(argv, arena_printf("--timeout=%ldms", cli_options.timeout));
 	words_add(argv, arena_printf("--import=%s", file));
 	words_add(argv, "--");
