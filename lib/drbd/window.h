@@ -18,7 +18,7 @@
 #include "mirror_tools.h"
 
 #define WINDOW_MIRRORS  16
-#define WINDOW_TEXT_MAX 1000 /* bytes of that line, with its end */
+#define WINDOW_TEXT_MAX 2600 /* bytes of the longest such line, with its end */
 
 /* The name of a journal is this and the instance. */
 #define WINDOW_PREFIX "window-"

@@ -86,10 +86,10 @@ static void test_bad(void)
 		memset(many.mirrors[i].resource, 'r', DRBD_NAME_MAX - 1);
 		many.mirrors[i].protocol = 'C';
 	}
-	refuse(many, -EMSGSIZE, "names that do not fit");
-	for (int i = 0; i < many.count; i++)
-		many.mirrors[i].resource[900 / many.count] = '\0';
-	same(window_format(&many, (char[WINDOW_TEXT_MAX]){ 0 }), 0, "900 bytes of names fit");
+	memset(many.instance, 'i', sizeof(many.instance) - 1);
+	memset(many.peer, 'p', sizeof(many.peer) - 1);
+	memset(many.config, '/', sizeof(many.config) - 1);
+	refuse(many, 0, "the longest names all fit");
 }
 
 /* An instance of so many letters, and so many mirrors with names of so many. */
@@ -120,7 +120,7 @@ static void test_limits(void)
 	same(parse(1, WINDOW_MIRRORS + 1, 1), -EBADMSG, "... and one more");
 	same(parse(1, 1, DRBD_NAME_MAX - 1), 0, "the longest name of one");
 	same(parse(1, 1, DRBD_NAME_MAX), -EBADMSG, "... and one that is longer");
-	same(parse(1, 10, 100), -EBADMSG, "a line that is too long");
+	same(parse(127, WINDOW_MIRRORS, DRBD_NAME_MAX - 1), 0, "the longest names of all");
 }
 
 /* Saves it as another process, which has ended when this returns. */
