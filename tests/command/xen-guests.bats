@@ -129,7 +129,14 @@ xen_tools_file() { # NAME [LINE...]
 	mkdir -p /sys/kernel/security/apparmor /etc/apparmor.d/local
 	echo 'libvirtd (enforce)' >/sys/kernel/security/apparmor/profiles
 	refused 'AppArmor forbids' add web --image=system.qcow2
-	echo '/usr/libexec/xen-qemu-system-i386 PUx,' >/etc/apparmor.d/local/usr.sbin.libvirtd
+	allow_qemu() { sh -ec ". $TESTS/../command/relevo/remote/scripts/xen.sh; relevo_xen_allow_qemu"; }
+	stand_in apparmor_parser false
+	run -1 allow_qemu
+	refused 'AppArmor forbids' add web --image=system.qcow2
+	stand_in apparmor_parser :
+	allow_qemu
+	allow_qemu
+	[ "$(grep -c '^/usr/libexec/xen-qemu-system-i386 PUx,' /etc/apparmor.d/local/usr.sbin.libvirtd)" = 1 ]
 	plan add web --image=system.qcow2
 	umount -l /sys/kernel/security
 }

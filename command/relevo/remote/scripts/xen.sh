@@ -7,13 +7,20 @@ relevo_xen_capabilities() (
 	timeout 20 xl info virt_caps </dev/null
 )
 
-# PROGRAM: libvirtd's profile has no rule for the place where Debian installs QEMU for Xen.
-relevo_xen_check_apparmor() (
-	profile=/etc/apparmor.d/usr.sbin.libvirtd additions=/etc/apparmor.d/local/usr.sbin.libvirtd
-	[ "$1" = /usr/libexec/xen-qemu-system-i386 ] || exit 0
-	grep -qx 'libvirtd (enforce)' /sys/kernel/security/apparmor/profiles 2>/dev/null || exit 0
-	grep -qsE '^[^#]*(xen-qemu|/usr/libexec/\*)' $profile $additions ||
-		relevo_fail "AppArmor forbids libvirtd to start QEMU (add the line '$1 PUx,' to $additions, and run apparmor_parser -r $profile)"
+# libvirtd's profile has no rule for the place where Debian installs QEMU for Xen.
+relevo_xen_is_qemu_forbidden() (
+	grep -qx 'libvirtd (enforce)' /sys/kernel/security/apparmor/profiles 2>/dev/null &&
+		! grep -qsE '^[^#]*(xen-qemu|/usr/libexec/\*)' /etc/apparmor.d/usr.sbin.libvirtd /etc/apparmor.d/local/usr.sbin.libvirtd
+)
+
+# A rule that was not loaded is removed again, because it would hide that QEMU is still forbidden.
+relevo_xen_allow_qemu() (
+	relevo_xen_is_qemu_forbidden || exit 0
+	additions=/etc/apparmor.d/local/usr.sbin.libvirtd
+	printf '\n%s\n' '/usr/libexec/xen-qemu-system-i386 PUx, # added by relevo join' >>$additions
+	apparmor_parser -r /etc/apparmor.d/usr.sbin.libvirtd && exit
+	sed -i '$d' $additions
+	exit 1
 )
 
 # Prints the device model of HVM guests and screens, if there is one. Its place depends on the distribution.
@@ -30,7 +37,8 @@ relevo_xen_find_qemu() (
 relevo_xen_check_qemu() (
 	program=$(relevo_xen_find_qemu)
 	[ -n "$program" ] || relevo_fail 'there is no QEMU for Xen (install the package qemu-system-xen)'
-	relevo_xen_check_apparmor "$program"
+	[ "$program" != /usr/libexec/xen-qemu-system-i386 ] || ! relevo_xen_is_qemu_forbidden ||
+		relevo_fail "AppArmor forbids libvirtd to start QEMU (on another host, run relevo join $(uname -n))"
 )
 
 # PATH
