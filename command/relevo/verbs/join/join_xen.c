@@ -98,7 +98,8 @@ void join_describe_xen(const struct survey *survey)
 	const struct words hosts = list_xen_hosts(survey);
 
 	if (hosts.count)
-		printf("Xen hosts: %s. Their service xendomains will neither save nor restore any VM.\n",
+		printf("Xen hosts: %s. Their service xendomains will neither save nor restore any VM.\n"
+		       "AppArmor will let their libvirtd start QEMU.\n",
 			words_join(&hosts, " "));
 }
 
@@ -106,6 +107,8 @@ void join_plan_xen(struct join *join, const struct survey *survey)
 {
 	const struct words hosts = list_xen_hosts(survey);
 
-	if (hosts.count)
-		plan_add_step(&join->plan, words_join(&hosts, " "), "relevo_restrain_xendomains");
+	if (!hosts.count)
+		return;
+	plan_add_step(&join->plan, words_join(&hosts, " "), "relevo_restrain_xendomains");
+	plan_add_step(&join->plan, words_join(&hosts, " "), "relevo_xen_allow_qemu");
 }
