@@ -76,6 +76,9 @@ static const char *review_value(struct fencing_input *input, const struct param 
 			option_name(row), (int)strcspn(*value, "="), *value);
 	if (row->path)
 		*value = make_absolute(*value);
+	for (int i = 0; row->choice && row->choices[i]; i++)
+		if (strcasecmp(*value, row->choices[i]) == 0)
+			*value = (char *)row->choices[i];
 	if (!earlier || !**value || strcmp(earlier, *value) == 0)
 		return NULL;
 	if (row->once)
