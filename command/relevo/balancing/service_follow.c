@@ -116,8 +116,9 @@ static enum exit_code update(
 static enum exit_code report_outdated(const char *name, const char *vm)
 {
 	if (vm)
-		cli_report(vm, "%s, but is not yet a backend of %s: relevo serve %s adds it",
-			plan_options.print ? "would run" : "runs", name, name);
+		cli_report(vm,
+			"%s in the cluster, but is not yet a backend of %s: relevo serve %s adds it",
+			plan_options.print ? "would be" : "is", name, name);
 	else
 		cli_report(name,
 			"does not have the cluster's present hosts yet: run relevo serve %s", name);
