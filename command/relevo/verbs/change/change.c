@@ -512,7 +512,7 @@ static const struct argument_help argument_help[] = {
 		"Set the CPU model for the next start. auto selects the best model that all of the VM's hosts provide." },
 	{ "pin=on|off",
 		"Pin the virtual CPUs of a VM without failover to cores, or release them." },
-	{ "net=+BRIDGE", "Add a network card." },
+	{ "net=+BRIDGE[.VLAN]", "Add a network card, with an optional VLAN tag." },
 	{ "net=-MAC", "Remove the network card with this MAC address." },
 	{ "firmware=replicated",
 		"Replicate the UEFI variables and the TPM state of a running VM." },
