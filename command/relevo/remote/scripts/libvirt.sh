@@ -88,7 +88,7 @@ relevo_list_bridges() (
 		virbr* | docker* | lx[cd]br* | incusbr* | podman* | cni*) kind=private ;;
 		*) [ -n "$(ls "/sys/class/net/$name/brif"; ip -o address show dev "$name" scope global)" ] && kind=linux || kind=unused ;;
 		esac
-		printf '%s %s\n' "$name" $kind
+		printf '%s %s\n' "$name" "$kind"
 	done 2>/dev/null
 	ovs-vsctl --timeout=5 list-br 2>/dev/null | sed 's/$/ openvswitch/'
 )

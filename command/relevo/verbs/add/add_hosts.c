@@ -30,8 +30,10 @@ static const xmlNode *find_node(const struct guest *guest, int host)
  * candidates or on this host. */
 static const xmlNode *find_storage_model(const struct guest *guest)
 {
+	bool needs_directory = !guest_is_local(guest) && !storage_has_groups(guest);
+
 	cib_each_of_agent (vm, xmlDocGetRootElement(guest->cib), domain_agent) {
-		bool suits = (storage_is_named_by(vm) || !storage_has_groups(guest)) &&
+		bool suits = (needs_directory || storage_is_named_by(vm)) &&
 			     (allow_list_local_host(vm) != NULL) == guest_is_local(guest) &&
 			     !constraints_forbid(vm, guest_nearest_host(guest)->host);
 
