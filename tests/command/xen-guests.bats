@@ -305,7 +305,7 @@ xen_tools_file() { # NAME [LINE...]
 @test "an xl guest counts with its memory and not its maxmem, and --xen ignores case" {
 	use_xen
 	xen_tools_file old "memory = 512" "maxmem = 4096" >/etc/xen/old.cfg
-	plan add old --import=/etc/xen/old.cfg --xen=PV --volume-group=/dev/vg/
+	plan add old --import=/etc/xen/old.cfg --xen=PV --volume-group=/dev/vg
 	[ "$(planned host_memory) $(planned autoset_utilization_host_memory)" = "512 false" ]
 	planned_definition
 	defines "/domain[memory=4096 and currentMemory=512]"

@@ -73,7 +73,7 @@ static const char *split_network(const struct guest *guest, const char *text, co
 	return has_tag ? name : text;
 }
 
-bool bridges_have_network(const struct guest *guest, const char *network)
+static bool has_network(const struct guest *guest, const char *network)
 {
 	const char *tag;
 
@@ -113,7 +113,7 @@ struct words bridges_find_address(const struct guest *guest, const struct prefix
 
 			if (line->count == 2 && prefix_parse(line->word[1], &subnet) == 0 &&
 				subnet.length > 0 && prefix_contains(&subnet, address) &&
-				bridges_have_network(guest, line->word[0]))
+				has_network(guest, line->word[0]))
 				words_add_once(&networks, line->word[0]);
 		}
 	}
@@ -179,11 +179,6 @@ static void write_source(xmlNode *nic, const char *name, bool is_switch)
 		xml_add(nic, "virtualport", "type", "openvswitch", NULL);
 }
 
-void bridges_connect_unchecked(xmlNode *nic, const char *name)
-{
-	write_source(nic, name, false);
-}
-
 enum exit_code bridges_connect(
 	struct plan *plan, const struct guest *guest, xmlNode *nic, const char *network)
 {
@@ -212,5 +207,14 @@ enum exit_code bridges_connect(
 		xml_remove_all(nic, "vlan");
 		xml_add(xml_add(nic, "vlan", NULL), "tag", "id", tag, NULL);
 	}
+	return EXIT_OK;
+}
+
+enum exit_code bridges_move(
+	struct plan *plan, const struct guest *guest, xmlNode *nic, const char *network)
+{
+	if (has_network(guest, network))
+		return bridges_connect(plan, guest, nic, network);
+	write_source(nic, network, false);
 	return EXIT_OK;
 }

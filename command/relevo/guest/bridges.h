@@ -14,9 +14,6 @@
 /* The bridge, libvirt network or device of a card, with its port group and VLANs: "ovs0.42". */
 const char *bridges_name_network(const xmlNode *nic);
 
-/* True if a host has the bridge of this network. */
-bool bridges_have_network(const struct guest *guest, const char *network);
-
 /* True if the first host has a bridge of Open vSwitch with this name. */
 bool bridges_is_switch(const struct guest *guest, const char *name);
 
@@ -37,7 +34,8 @@ const char *bridges_choose(
 enum exit_code bridges_connect(
 	struct plan *plan, const struct guest *guest, xmlNode *nic, const char *network);
 
-/* Writes a card for a bridge that no host has, because a hook of libvirt may create that. */
-void bridges_connect_unchecked(xmlNode *nic, const char *name);
+/* The same, but leaves a bridge that no host has, and a hook may create, to guest_check.h. */
+enum exit_code bridges_move(
+	struct plan *plan, const struct guest *guest, xmlNode *nic, const char *network);
 
 #endif

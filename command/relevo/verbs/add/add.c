@@ -312,24 +312,13 @@ static enum exit_code choose_disk_size(const struct add *add)
 		format_size(size), format_size(add_options.size));
 }
 
-/* LVM's own commands take a volume group as /dev/NAME too. */
-static const char *name_group(const char *text)
-{
-	const char *name = strncmp(text, "/dev/", 5) == 0 ? text + 5 : text;
-	size_t length = strcspn(name, "/");
-
-	return length && !name[length + strspn(name + length, "/")]
-		       ? arena_printf("%.*s", (int)length, name)
-		       : text;
-}
-
 static enum exit_code check_options(struct add *add)
 {
 	const char *name = add->name;
 	enum exit_code code = check_guest_name(name);
 
-	if (add_options.group)
-		add_options.group = name_group(add_options.group);
+	if (add_options.group && strncmp(add_options.group, "/dev/", 5) == 0) /* as LVM takes it */
+		add_options.group += 5;
 	if (code == EXIT_OK && add_options.size_text)
 		code = size_option_parse(
 			"--size=", add_options.size_text, SIZE_OF_DISK, &add_options.size);

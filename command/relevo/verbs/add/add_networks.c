@@ -100,14 +100,8 @@ static const char *name_plain_network(const xmlNode *nic)
 	bool is_trunk = strchr(network, ':') || xml_is(xml_child(nic, "vlan"), "trunk", "yes");
 	const xmlNode *tag = xml_child(xml_child(nic, "vlan"), "tag");
 
-	if (!xml_is(nic, "type", "bridge") || is_trunk || (tag && xml_next(tag, "tag")))
-		return "";
-	return network;
-}
-
-static enum exit_code connect_nic(struct add *add, xmlNode *nic, const char *network)
-{
-	return bridges_connect(&add->plan, &add->guest, nic, network);
+	is_trunk |= tag && xml_next(tag, "tag");
+	return xml_is(nic, "type", "bridge") && !is_trunk ? network : "";
 }
 
 enum exit_code add_choose_bridge(struct add *add)
@@ -124,10 +118,13 @@ enum exit_code add_choose_bridge(struct add *add)
 		add->bridge = bridges_choose(&add->guest, &add_options.address,
 			name_plain_network(
 				vm_first_device(model ? model->domain : NULL, "interface")));
+	if (!add->bridge)
+		return EXIT_REFUSED;
+	words_add_once(&map.bridges, add->bridge);
 	for (int i = 0; i < map.bridges.count; i++)
-		if (connect_nic(add, NULL, map.bridges.word[i]) != EXIT_OK)
+		if (bridges_connect(&add->plan, &add->guest, NULL, map.bridges.word[i]) != EXIT_OK)
 			return EXIT_REFUSED;
-	return add->bridge ? connect_nic(add, NULL, add->bridge) : EXIT_REFUSED;
+	return EXIT_OK;
 }
 
 static void note_joined(struct add *add, const struct words *networks, const char *bridge)
@@ -154,7 +151,8 @@ static xmlNode *write_packaged_nic(struct add *add, xmlNode *devices, const stru
 	xmlNode *nic = xml_add(devices, "interface", "type", "bridge", NULL);
 	const char *model = xen_model ? xen_model : card->model;
 
-	connect_nic(add, nic, bridge); /* add_choose_bridge() has checked it */
+	bridges_connect(
+		&add->plan, &add->guest, nic, bridge); /* add_choose_bridge() has checked it */
 	if (*card->mac)
 		xml_add(nic, "mac", "address", card->mac, NULL);
 	if (*model)
@@ -204,7 +202,8 @@ void add_write_nics(struct add *add, xmlNode *devices)
 	if (add->ovf)
 		write_packaged_nics(add, devices);
 	else /* add_choose_bridge() has checked it */
-		connect_nic(add, xml_child(devices, "interface"), add->bridge);
+		bridges_connect(
+			&add->plan, &add->guest, xml_child(devices, "interface"), add->bridge);
 }
 
 /* Xen's script for Open vSwitch takes BRIDGE.VLAN or BRIDGE:TRUNK:TRUNK as the bridge's name. */
@@ -222,21 +221,12 @@ static void convert_xen_vlans(xmlNode *nic)
 		xml_add(vlan, "tag", "id", arena_printf("%d", atoi(at + 1)), NULL);
 }
 
-/* guest_check_dependencies() refuses a bridge that no host has, unless a hook creates it. */
-static enum exit_code move_nic(struct add *add, xmlNode *nic, const char *network)
-{
-	if (bridges_have_network(&add->guest, network))
-		return connect_nic(add, nic, network);
-	bridges_connect_unchecked(nic, network);
-	return EXIT_OK;
-}
-
 static enum exit_code map_nic(struct add *add, xmlNode *nic, const char *old, const char *network)
 {
 	bool had_tag = xml_child(nic, "vlan");
 
 	xml_remove_all(nic, "vlan");
-	if (move_nic(add, nic, network) != EXIT_OK)
+	if (bridges_move(&add->plan, &add->guest, nic, network) != EXIT_OK)
 		return EXIT_REFUSED;
 	add_note(add, "its network '%s' moves to the bridge '%s'", old, network);
 	if (had_tag && !xml_child(nic, "vlan"))
@@ -262,7 +252,8 @@ static enum exit_code keep_nic(struct add *add, xmlNode *nic, bool is_first)
 	if (xml_child(nic, "virtualport") || xml_child(nic, "script") ||
 		!bridges_is_switch(&add->guest, vm_reference_of(nic).bridge))
 		return EXIT_OK;
-	return connect_nic(add, nic, arena_printf("%s", vm_reference_of(nic).bridge));
+	return bridges_connect(
+		&add->plan, &add->guest, nic, arena_printf("%s", vm_reference_of(nic).bridge));
 }
 
 /* The networks that a file names are those of another site, so --import moves all cards. */
@@ -290,7 +281,7 @@ enum exit_code add_move_nics(struct add *add, xmlNode *devices)
 		} else if (map.others && (add_options.import || nic == first)) {
 			has_others = true;
 			convert_xen_vlans(nic);
-			code = move_nic(add, nic, map.others);
+			code = bridges_move(&add->plan, &add->guest, nic, map.others);
 			if (!xml_child(nic, "vlan") ||
 				strcmp(bridges_name_network(nic), map.others) == 0)
 				add_once(&joined, network);
