@@ -349,7 +349,7 @@ make_backup() { # NAME
 	with_hosts 2
 	relevo serve "${WWW[@]}" --yes
 	make_backup web1
-	relevo restore backup --folder="$WORK/shared" --address=192.0.2.151/24 --stopped --yes
+	relevo restore backup --folder="$WORK/shared" --address=192.0.2.151/24 --stopped </dev/null
 	[ "$(servers kvm-02)" = web1=192.0.2.151:80 ]
 }
 
