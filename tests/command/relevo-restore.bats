@@ -878,9 +878,23 @@ leave_ban() { # HOST
 	run -1 grep relevo-unfinished "$cib"
 }
 
+@test "without a terminal, a removed VM with an image file is restored outside the cluster" {
+	offline_cluster
+	echo '{"version": 1, "clustered": true}' >"$backup/backup.json"
+	sum_backup
+	rm "$disk"
+	run -0 relevo restore "$backup" --stopped </dev/null
+	[[ $output == *"is restored outside the cluster"* ]] || fail "$output"
+	has_backup_data "$disk"
+}
+
 @test "a disk that an xl file gives to another guest is not overwritten" {
-	mkdir -p /etc/xen/auto
+	mkdir -p /etc/xen/auto "$BATS_TEST_TMPDIR/auto"
 	echo precious >"$disk"
+	echo "name='db'; disk=['$disk,raw,hda,w']" >"$BATS_TEST_TMPDIR/auto/db"
+	echo "XENDOMAINS_AUTO=$BATS_TEST_TMPDIR/auto" >/etc/default/xendomains
+	refused "the guest in '$BATS_TEST_TMPDIR/auto/db' uses" "$backup" --replace --stopped
+	rm /etc/default/xendomains
 	echo "name='db'; disk=['$disk,raw,hda,w']" >/etc/xen/auto/db
 	refused "the guest in '/etc/xen/auto/db' uses" "$backup" --replace --stopped
 	sed -i s/db/guest/ /etc/xen/auto/db
