@@ -160,6 +160,9 @@ static int parse_text(const char **to, const char *value, int r)
 
 static int parse(const struct param *row, const char *value)
 {
+	/* A list with a `max` may be longer than one value. */
+	if (row->str && value_text(value) == -ERANGE && strlen(value) <= (size_t)row->max)
+		return parse_text(row->str, value, 0);
 	if (row->str)
 		return parse_text(row->str, value, value_text(value));
 	if (row->path)

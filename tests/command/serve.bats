@@ -188,7 +188,8 @@ FILE=/etc/relevo/www.cfg
 		cannot be a home|www --address=192.0.2.100/24 --hosts=kvm-01 --home=kvm-02
 		lacks the certificate or its key|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.crt
 		is encrypted|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.crt,locked.key
-		several keys|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.pem,other.pem
+		fits none|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.pem,other.key
+		is a URL|www --address=192.0.2.100/24 --to=http://192.0.2.7:80
 		expired on|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.key,expired.crt
 		is not valid before|www --address=192.0.2.100/24 --to=web1:80 --certificate=early.crt,one.key
 		HAProxy refuses|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.crt,other.key
@@ -251,19 +252,191 @@ FILE=/etc/relevo/www.cfg
 	[ "$(ls kvm-02)" = shop.cfg ]
 }
 
-# bats test_tags=night
-@test "a missing host must be left out first, and gets the present file when it is added again" {
+@test "a host that is off is left out by a change, keeps its home, and gets the present files when it is back" {
 	with_hosts 2 web1=192.0.2.151
-	relevo serve "${WWW[@]}" --yes
+	make_certificate www
+	relevo serve "${WWW[@]}" --address=192.0.2.101/24 --certificate=www.pem --yes
 	set_offline kvm-02
-	changes_nothing "'kvm-02' is missing" change www port=81
-	echo '# mine' >>$FILE
-	relevo change www hosts=-kvm-02 port=81 --yes
-	[ "$(hosts_of www-balancers)" = kvm-01 ]
+	run -0 relevo change www certificate=www.pem
+	[ "$output" = 'www: nothing to do' ]
+	make_certificate www
+	run -0 relevo change www certificate=www.pem check=/ --yes
+	has "$output" 'kvm-02 is left out'
+	has "$output" 'HTTP GET /'
+	[ "$(hosts_of www-balancers) $(hosts_of www-ip2)" = 'kvm-01 kvm-01' ]
 	set_online kvm-02
+	relevo serve www --yes
+	diff -r kvm-0[12]/
+	[ "$(hosts_of www-balancers), $(in_cib '//rsc_location[contains(@id,"-home")]/@node')" = 'kvm-01 kvm-02, kvm-01 kvm-02' ]
+}
+
+# bats test_tags=night
+@test "add and remove go on without a host that is off, also if the user has named it" {
+	with_hosts 3
+	relevo serve "${WWW[@]}" --hosts=kvm-01,kvm-03 --sticky --yes
+	set_offline kvm-03
+	add_web 1 --hosts=kvm-01,kvm-02 --yes
+	[ "$(servers) $(hosts_of www-balancers)" = 'web1=192.0.2.151:80 kvm-01' ]
+	set_online kvm-03
+	relevo serve www --yes
+	cmp kvm-0[13]/www.cfg
+	set_offline kvm-03
+	relevo remove web1 --yes
+	[ "$(servers)$(hosts_of www-balancers)" = kvm-01 ]
+}
+
+# Does what the cluster would do on kvm-01, and starts backends that answer with their port.
+start_balancer() {
+	ip address add 192.0.2.100/32 dev lo
+	printf '%s\n' global 'maxconn 50' defaults 'mode http' 'timeout client 9s' 'timeout tarpit 2500' 'frontend all' \
+		'bind 127.0.0.7:9001-9002' 'http-request deny if { path /secret } || { path /half } { dst_port 9002 }' \
+		'http-request tarpit deny_status 200 if { path /slow }' \
+		'http-request return content-type text/plain lf-string "%[dst_port]%[req.hdr(x-mine)]\n"' >backends.cfg
+	haproxy -D -p "$WORK/backends.pid" -f backends.cfg 2>/dev/null 3>&-
+	balancer start 3>&-
+}
+
+balancer() { # ACTION
+	OCF_RESOURCE_INSTANCE=www-balancer /usr/lib/ocf/resource.d/relevo/balancer "$1" config=$FILE
+}
+
+teardown() {
+	[ -e "$WORK/backends.pid" ] || return 0
+	balancer stop
+	kill "$(<"$WORK/backends.pid")"
+	ip address del 192.0.2.100/32 dev lo
+}
+
+ask() { # PORT: the answers to four requests
+	curl -sSm 9 --noproxy '*' "http://192.0.2.100:$1/?[1-4]" | xargs
+}
+
+is_rolled_back() { # REASON VERB ARGUMENT...
+	local before
+	before=$(snapshot)
+	run -1 relevo "${@:2}" --yes
+	[[ $output == *"$1"*'all changes were rolled back' ]] || fail "$output" || return
+	[ "$(snapshot)" = "$before" ]
+}
+
+@test "each port reaches its own backends, and a change that leaves a port without any is rolled back" {
+	with_hosts 2
+	relevo serve www --address=192.0.2.100/24 --hosts=kvm-01 --port=9001,9002 --to=127.0.0.7:9001,127.0.0.7:9002 --yes
+	grep 'on-marked-down shutdown-sessions' $FILE
+	start_balancer
+	sed -i 's/^# relevo end backend/&\n\thttp-request set-header X-Mine -mine/' $FILE
+	relevo serve www --yes
+	[ "$(ask 9001), $(ask 9002)" = '9001-mine 9001-mine 9001-mine 9001-mine, 9002-mine 9002-mine 9002-mine 9002-mine' ]
+	is_rolled_back 'www-servers:9002 would be up; 127.0.0.7:9002: Layer7 wrong status, HTTP code 403' change www check=/half
+	sed -i 's/^# relevo end backend/&\n\toption httpchk GET \/secret/' $FILE
+	is_rolled_back 'HTTP code 403' serve www
+	[ "$(ask 9001)" = '9001-mine 9001-mine 9001-mine 9001-mine' ]
+	changes_nothing 'would reach the backends of another port' change www port=+9003
+}
+
+# bats test_tags=night
+@test "a slow page passes the check, wrong backends are rolled back, and the last VM can be removed" {
+	with_hosts 2
+	relevo serve "${WWW[@]}" --port=80 --sticky --yes
+	relevo add web1 --image=system.qcow2 --folder="$WORK/shared" --address=192.0.2.151/24 --yes
+	relevo change www to='web*:9001' --yes
+	relevo change web1 address=127.0.0.7 --yes
+	start_balancer
+	is_rolled_back 'Layer4 connection problem' change www to=127.0.0.7:9003
+	is_rolled_back 'no server in www-servers would be up' change www 'to=none*:9001'
+	is_rolled_back 'Layer4 connection problem' change web1 address=127.0.0.8
+	relevo change www check=/slow sticky=no --yes
+	relevo remove web1 --yes
+	[ -z "$(servers)" ]
+}
+
+# bats test_tags=night
+@test "ports that would be mixed are refused, unless an older release has stored them, and 256 backends fit" {
+	with_hosts 2
+	changes_nothing 'another port' serve www --address=192.0.2.100/24 --tcp --port=80,443 --to=192.0.2.7:8080,192.0.2.7:8443
+	relevo serve www --address=192.0.2.100/24 --tcp --port=25,143 --to=192.0.2.7:25,192.0.2.7:143 --yes
+	changes_nothing 'another port' change www to=-192.0.2.7:143
+	changes_nothing 'another port' change www port=-143
+	crm_attribute --name relevo-service-www.port --update 25,143,587
+	run -0 relevo change www sticky=yes --yes
+	has "$output" 'warning: clients of port 25,143,587 reach all backends'
+	relevo serve many --address=192.0.2.101/24 --to="$(seq -s, -f '[2001:db8:aaaa:bbbb::%g]:8080' 256)" --yes
+	[ "$(grep -c '^.server ' kvm-02/many.cfg)" = 256 ]
+}
+
+issue() { # FILE ISSUER [NAME...]: without names, a CA
+	local names=${*:3} options=()
+	[ -z "$2" ] || options+=(-CA "$2.crt" -CAkey "$2.key")
+	[ -z "$names" ] || options+=(-addext basicConstraints=CA:FALSE -addext "subjectAltName=DNS:${names// /,DNS:}")
+	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days "${DAYS-90}" -subj "/CN=$1" \
+		-keyout "$1.key" -out "$1.crt" "${options[@]}" 2>/dev/null
+	cat "$1.crt" ${2:+"$2.crt"} "$1.key" >"$1.pem"
+}
+
+subject_for() { # NAME
+	curl -sSvm 9 --noproxy '*' --cacert root.crt --resolve "$1:443:192.0.2.100" "https://$1/" 2>&1 | sed -n 's/.*subject: CN=//p'
+}
+
+@test "a renewal replaces the certificate of its names, and is refused if it loses a name or its chain" {
+	with_hosts 2
+	issue root ''
+	issue middle root
+	issue staging ''
+	issue www middle www.example.org example.org
+	issue shop middle shop.example.org
+	DAYS=30 issue shop2 middle shop.example.org
+	issue short middle www.example.org
+	issue test staging www.example.org example.org
+	run -0 relevo serve www --address=192.0.2.100/24 --hosts=kvm-01 --to=127.0.0.7:9001 --certificate=root.crt,middle.crt,www.crt,www.key --yes
+	has "$output" "for www.example.org, example.org, is issued by 'CN=middle', and expires on 20"
+	has "$output" "warning: its chain ends at 'CN=root'"
+	changes_nothing 'no certificate for www.example.org, example.org' change www certificate=shop.pem
+	changes_nothing 'no certificate for example.org' change www certificate=short.pem
+	changes_nothing "ends at 'CN=middle'" change www certificate=www.crt,www.key
+	changes_nothing "ends at 'CN=staging'" change www certificate=test.pem
+	relevo change www certificate=+shop.pem --yes
+	start_balancer
+	run -0 relevo change www certificate=shop2.pem --yes
+	[[ $output != *warning* ]]
+	[ "$(subject_for example.org) $(subject_for shop.example.org)" = 'www shop2' ]
+	[ "$(in_cib '//*[@name="relevo-service-www.expiring"]/@value')" = shop.example.org ]
+}
+
+# bats test_tags=night
+@test "several certificates reach a new host, are rolled back and removed, and a deliberate change is possible" {
+	with_hosts 2
+	issue root ''
+	issue public ''
+	issue mail root mail.example.org
+	issue www root www.example.org example.org
+	issue shop root shop.example.org
+	issue short root www.example.org
+	issue any public '*.example.org'
+	relevo serve "${WWW[@]}" --hosts=kvm-01 --certificate=www.key,shop.pem --certificate=www.crt --yes
+	changes_nothing 'renews none' change www certificate=mail.pem
+	changes_nothing "no certificate has the name 'x'" change www certificate=-x
+	changes_nothing "lacks the key of 'CN=mail'" change www certificate=www.pem,shop.pem,mail.crt
 	relevo change www hosts=- --yes
-	cmp kvm-0[12]/www.cfg
-	grep '# mine' kvm-02/www.cfg
+	diff -r kvm-0[12]/
+	[ "$(/usr/bin/stat -c %a kvm-02/www.certs/01.pem)" = 600 ]
+	BROKEN=www-ip2 is_rolled_back '' change www certificate=-www.example.org address=+192.0.2.101/24
+	relevo change www certificate=-example.org certificate=short.pem --yes
+	[ "$(sed 1d kvm-02/www.pem kvm-02/www.certs/01.pem | grep -v '^#')" = "$(cat shop.pem short.pem)" ]
+	relevo change www certificate=-www.example.org --yes
+	changes_nothing 'would have 0 certificates' change www certificate=-shop.example.org
+	changes_nothing 'clients would refuse' change www certificate=any.pem
+	SSL_CERT_FILE=$PWD/public.crt relevo change www certificate=any.pem --yes
+	relevo change www certificate=- certificate=www.pem,mail.pem --yes
+	relevo remove www --yes
+	[ -z "$(ls kvm-01/)$(ls kvm-02)" ]
+}
+
+# bats test_tags=night
+@test "an edit that HAProxy refuses is blamed on the host that has it" {
+	with_hosts 2
+	relevo serve "${WWW[@]}" --yes
+	echo nonsense >>kvm-02/www.cfg
+	changes_nothing "refuses the configuration on 'kvm-02'" serve www
 }
 
 # bats test_tags=night
@@ -354,7 +527,7 @@ make_backup() { # NAME
 }
 
 # bats test_tags=night
-@test "a repeated restore gives a VM its data although it cannot become a backend" {
+@test "a restore gives a VM its data although it cannot become a backend" {
 	with_hosts 2
 	relevo serve "${WWW[@]}" --yes
 	make_backup web1
@@ -362,7 +535,6 @@ make_backup() { # NAME
 	echo nonsense >>kvm-02/www.cfg
 	run -1 relevo restore backup --folder="$WORK/shared" --address=192.0.2.151/24 --stopped --yes
 	has "$output" 'not yet a backend of www'
-	relevo restore backup --folder="$WORK/shared" --address=192.0.2.151/24 --stopped --yes
 	qemu-img compare backup/vda.qcow2 shared/web1*
 	run -1 grep -E 'relevo-(unfinished|incomplete)-' cib.xml
 	cp good.cfg kvm-02/www.cfg

@@ -115,9 +115,14 @@ live() { # EXIT-CODE SUBCOMMAND [OPTION...]
 	has '^! www: its last change has not finished: run relevo serve www$'
 }
 
-@test "an expired certificate is a problem" {
+@test "a certificate is a problem two weeks before it expires, and so is a host that has missed a change" {
 	start_farm 192.0.2.100
-	setting expires $((EPOCHSECONDS + 3600))
+	setting expires $((EPOCHSECONDS + 13 * 86400))
+	setting holders lb1,lb2,a
+	live 1 status
+	has '^! www: its certificate expires on ' '^! www: a has missed a change'
+	setting holders lb1,lb2
+	setting lifetime $((40 * 86400))
 	live 0 status
 	setting expires 1700000000
 	live 1 status
@@ -128,8 +133,10 @@ live() { # EXIT-CODE SUBCOMMAND [OPTION...]
 @test "JSON, the metrics and the dashboard have the backends" {
 	start_farm 192.0.2.100 2001:db8::100
 	VERSION=2 report "1 1 1 0 -www-servers/w1 +www-servers/w2 +www-servers/w3"
+	setting expires 4000000000
 	live 0 metrics
 	promtool check metrics <<<"$output"
+	has '^relevo_certificate_expiry_timestamp_seconds\{service="www"\} 4000000000$'
 	has '^relevo_balancer_backends\{service="www",node="lb1",state="up"\} 1$' \
 		'^relevo_balancer_backends_known\{service="www",node="lb2"\} 0$'
 	run -1 grep 'relevo_balancer_backends{.*lb2' <<<"$output"

@@ -9,10 +9,15 @@ struct certificate_dates {
 	time_t begins, ends; /* `ends` is 0 if there is no certificate */
 };
 
-/* Reads the first certificate of a PEM text, or for NULL of the file. 0, or -errno from openssl's
- * start. */
-int certificate_read_dates(const char *text, const char *file, const struct deadline *deadline,
-	struct certificate_dates *ret);
+/* Reads the output of openssl x509 -dates. */
+struct certificate_dates certificate_parse_dates(const char *output);
+
+/* Reads the first certificate of a file. 0, or -errno from openssl's start. */
+int certificate_read_dates(
+	const char *file, const struct deadline *deadline, struct certificate_dates *ret);
+
+/* The time after which a service's certificate is reported as about to expire. */
+time_t certificate_renewal_time(const struct certificate_dates *dates);
 
 /* Such as "2036-12-27", in the arena. */
 const char *certificate_format_day(time_t when);

@@ -94,7 +94,9 @@ const char *served_setting(const struct served *service, const char *key)
 
 bool served_is_supported(const struct served *service)
 {
-	return strcmp(served_setting(service, "version"), SERVED_VERSION) == 0;
+	const char *version = served_setting(service, "version");
+
+	return strcmp(version, SERVED_VERSION) == 0 || strcmp(version, SERVED_VERSION_SNI) == 0;
 }
 
 const xmlNode *served_member(const struct served *service, int index)

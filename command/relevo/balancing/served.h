@@ -13,11 +13,15 @@
 
 #include "cli/common.h"
 
-#define SERVED_SETTINGS      "relevo-service-"
-#define SERVED_VERSION       "1" /* of the settings, in the key "version" */
+#define SERVED_SETTINGS "relevo-service-"
+#define SERVED_VERSION  "1" /* of the settings, in the key "version" */
+#define SERVED_VERSION_SNI                                                                         \
+	"1.1" /* with several certificates, which an older release would drop                      \
+	       */
 #define SERVED_ADDRESSES_MAX 16
-#define SERVED_CERTIFICATE   "/etc/relevo/%s.pem" /* with the service's name */
-#define SERVED_BACKEND       "%s-servers"         /* HAProxy's section with its servers */
+#define SERVED_CERTIFICATE   "/etc/relevo/%s.pem"   /* with the service's name */
+#define SERVED_CERTIFICATES  "/etc/relevo/%s.certs" /* the directory of all but the first */
+#define SERVED_BACKEND       "%s-servers"           /* HAProxy's section with its servers */
 
 /* The meta-attribute of a VM with the address at which a balancer reaches it. */
 #define SERVED_VM_ADDRESS "relevo-address"

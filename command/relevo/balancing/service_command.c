@@ -2,22 +2,16 @@
 /* service_command: turns the user's words into settings, and describes and runs their plan. */
 #include "balancing/service_command.h"
 
-#include "balancing/certificate_dates.h"
+#include "balancing/service_certificates.h"
 #include "balancing/service_conflicts.h"
 #include "balancing/service_context.h"
 #include "balancing/service_hosts.h"
 #include "balancing/service_plan.h"
-#include "base/file.h"
-#include "base/value.h"
 #include "cli/common.h"
 #include "cluster/host_lookup.h"
 #include "cluster/session.h"
 #include "remote/operation.h"
 #include "remote/plan_run.h"
-
-#define CERTIFICATE_MAX (256 << 10) /* bytes */
-#define OPENSSL_MS      60000
-#define CLOCK_SLACK     3600 /* s; a certificate may have just been issued */
 
 #define CHANGES "address, to, port, tcp, check, certificate, sticky, pin, hosts, zone and home"
 
@@ -26,85 +20,6 @@ bool service_exists(const char *name)
 	xmlDoc *cib = session_cib();
 
 	return cib && service_is_known(cib, name);
-}
-
-/* Appends a file without its byte-order mark and carriage returns. */
-static enum exit_code append_pem(const char **pem, const char *path)
-{
-	size_t size, length = 0;
-	auto_free char *text = file_text(path, CERTIFICATE_MAX, &size);
-
-	if (!text)
-		return cli_error(errno, NULL, "cannot read the certificate '%s'", path);
-	for (size_t i = value_byte_order_mark(text, size); i < size; i++) {
-		if ((unsigned char)text[i] < '\t')
-			return cli_error(0,
-				"save it as ASCII text; openssl pkcs12 -nodes converts PFX, and openssl x509 DER",
-				"'%s' is not a PEM file", path);
-		if (text[i] != '\r')
-			text[length++] = text[i];
-	}
-	*pem = arena_printf("%s%.*s%s", *pem, (int)length, text,
-		length && text[length - 1] != '\n' ? "\n" : "");
-	return EXIT_OK;
-}
-
-/* A key has this text in its first and in its last line. */
-static int count_keys(const char *pem)
-{
-	int count = 0;
-
-	for (const char *at = pem; (at = strstr(at, "PRIVATE KEY-----")); at++)
-		count++;
-	return count / 2;
-}
-
-/* HAProxy ignores the dates, and refuses what openssl cannot read. It needs only the library. */
-static enum exit_code check_dates(struct service *service, const char *pem, const char *paths)
-{
-	struct deadline deadline = deadline_in(OPENSSL_MS);
-	struct certificate_dates dates;
-
-	if (certificate_read_dates(pem, NULL, &deadline, &dates) < 0)
-		cli_report(service->name,
-			"warning: openssl does not run, so relevo status will not know when the certificate expires");
-	service->certificate_ends = dates.ends;
-	if (dates.ends && dates.ends <= time(NULL))
-		return cli_error(0, "give the renewed file, or set this host's clock",
-			"the certificate in '%s' expired on %s", paths,
-			certificate_format_day(dates.ends));
-	if (dates.begins > time(NULL) + CLOCK_SLACK)
-		return cli_error(0, "wait, or set this host's clock",
-			"the certificate in '%s' is not valid before %s", paths,
-			certificate_format_day(dates.begins));
-	return EXIT_OK;
-}
-
-static enum exit_code set_certificate(struct service *service, const char *paths)
-{
-	const char *pem = arena_printf(SERVICE_CERTIFICATE_MARK "%s\n", service->name);
-	char *rest = (char *)arena_printf("%s", paths);
-
-	service->certificate = service->settings.value[SERVICE_TLS] = NULL;
-	if (strcmp(paths, "-") == 0)
-		return EXIT_OK;
-	while (rest)
-		if (append_pem(&pem, strsep(&rest, ",")) != EXIT_OK)
-			return EXIT_REFUSED;
-	if (!strstr(pem, "-----BEGIN CERTIFICATE-----") || !count_keys(pem))
-		return cli_error(0,
-			"give one PEM file with both, or two: fullchain.pem,privkey.pem",
-			"'%s' lacks the certificate or its key", paths);
-	if (count_keys(pem) > 1)
-		return cli_error(0, "give one certificate that has all names",
-			"'%s' has several keys, and HAProxy would use only the first", paths);
-	if (strstr(pem, "BEGIN ENCRYPTED PRIVATE KEY") || strstr(pem, "Proc-Type: 4,ENCRYPTED"))
-		return cli_error(0, "openssl pkey removes the passphrase",
-			"the key in '%s' is encrypted, and nobody can type its passphrase at a failover",
-			paths);
-	service->certificate = pem;
-	service->settings.value[SERVICE_TLS] = "yes";
-	return check_dates(service, pem, paths);
 }
 
 /* Spells each name as the cluster does. */
@@ -189,7 +104,7 @@ static enum exit_code apply_word(struct service *service, const char *word, bool
 	const char *text = word[length] ? word + length + 1 : "";
 
 	if (*text && strcasecmp(name, "certificate") == 0)
-		return set_certificate(service, text);
+		return service_set_certificate(service, text);
 	if (*text && strcasecmp(name, "home") == 0)
 		return find_nodes(service->cluster->cib, text, &service->homes);
 	for (int key = 0; key < SERVICE_KEYS && *text; key++)
@@ -200,9 +115,37 @@ static enum exit_code apply_word(struct service *service, const char *word, bool
 		"'%s' is not a valid change of the service '%s'", word, service->name);
 }
 
+static bool is_changed(
+	const struct service *service, const struct service_settings *old, enum service_key key)
+{
+	return strcmp(old->value[key] ?: "", service->settings.value[key] ?: "") != 0;
+}
+
+/* A service from an older release only gets the warning, so that it can still be changed. */
+static enum exit_code check_ports(struct service *service, const struct service_settings *old)
+{
+	static const char hint[] =
+		"if 'port' names just the ports in 'to', each port reaches its own backends";
+	enum port_mix mix = service_find_port_mix(&service->settings, old);
+	const char *ports = service->settings.value[SERVICE_PORT];
+
+	if (mix == PORTS_MIXED && (is_changed(service, old, SERVICE_PORT) ||
+					  service_find_port_mix(old, old) != PORTS_MIXED))
+		return cli_error(0, hint,
+			"cannot serve '%s': clients of port %s would reach the backends of another port",
+			service->name, ports);
+	if (mix != PORTS_APART)
+		words_add(&service->notes,
+			arena_printf(
+				"warning: clients of port %s reach all backends, whatever port those have (%s)",
+				ports, hint));
+	return EXIT_OK;
+}
+
 static enum exit_code apply_words(
 	struct service *service, const struct words *words, const struct plan *plan)
 {
+	const struct service_settings old = service->settings;
 	const char *why;
 	int addresses;
 
@@ -221,7 +164,7 @@ static enum exit_code apply_words(
 		return cli_error(0, "name one for each address, in the same order",
 			"'%s' has %d addresses, but %d homes are given", service->name, addresses,
 			service->homes.count);
-	return EXIT_OK;
+	return check_ports(service, &old);
 }
 
 static const char *describe_list(const struct service *service, enum service_key key)
@@ -243,7 +186,12 @@ static void describe_service(const struct service *service)
 			value[SERVICE_STICKY] ? ", sticky by " : "",
 			value[SERVICE_STICKY] ? value[SERVICE_STICKY] : "",
 			value[SERVICE_PIN] ? ", pinned" : "", service->path);
-		printf("  backends  %s\n", backends->count ? words_join(backends, ", ") : "none");
+		printf("  backends  %s%s\n", backends->count ? words_join(backends, ", ") : "none",
+			service_has_port_pools(&service->settings) ? "; each port reaches its own"
+								   : "");
+		printf("  check     %s%s\n",
+			value[SERVICE_CHECK] ? "HTTP GET " : "a TCP connection",
+			value[SERVICE_CHECK] ?: "");
 	} else if (service->present.balancer) {
 		puts("Its balancer is removed.");
 	}
@@ -291,10 +239,7 @@ static enum exit_code check_same_settings(
 	const struct service *service, const struct service_settings *old)
 {
 	for (int key = 0; key < SERVICE_KEYS; key++) {
-		const char *was = old->value[key] ? old->value[key] : "";
-		const char *is = service->settings.value[key] ? service->settings.value[key] : "";
-
-		if (strcmp(was, is) != 0)
+		if (is_changed(service, old, key))
 			return cli_error(0,
 				arena_printf("relevo change %s changes it", service->name),
 				"there is a service '%s' with another value for '%s'",

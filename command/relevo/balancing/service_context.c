@@ -66,7 +66,8 @@ enum exit_code service_open(
 		return EXIT_OK;
 	if (!served_is_supported(&ret->present))
 		return cli_error(0, "upgrade relevo on this host",
-			"the service '%s' has settings of version '%s', and this release knows only " SERVED_VERSION,
+			"the service '%s' has settings of version '%s', and this release knows only " SERVED_VERSION
+			" and " SERVED_VERSION_SNI,
 			name, served_setting(&ret->present, "version"));
 	for (int key = 0; key < SERVICE_KEYS; key++) {
 		const char *text = served_setting(&ret->present, service_key_name(key));

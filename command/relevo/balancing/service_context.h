@@ -3,6 +3,7 @@
 #ifndef RELEVO_SERVICE_CONTEXT_H
 #define RELEVO_SERVICE_CONTEXT_H
 
+#include "balancing/certificate.h"
 #include "balancing/served.h"
 #include "balancing/service_backends.h"
 #include "balancing/service_file.h"
@@ -15,7 +16,9 @@
  * Beside the user's settings, the property set has these keys:
  *   backends  the servers in the file
  *   holders   the hosts that may have the file and the certificate
- *   expires   when the certificate that relevo has last installed expires, as time(2)
+ *   expires   when the certificate that must be renewed first expires, as time(2)
+ *   lifetime  for how many seconds that certificate is valid in all
+ *   expiring  its first name, if there are several certificates
  *   state     a checksum once a plan has finished, none while it runs, or SERVICE_REMOVING
  */
 #define SERVICE_REMOVING "removing"
@@ -39,13 +42,22 @@ struct service_cluster {
 /* What a host has answered. */
 struct service_host {
 	const char *name;
-	const char *hostname;           /* by which HAProxy finds its own entry among the peers */
-	const char *version;            /* of HAProxy; "" if it is not installed */
-	const char *sums;               /* of both files */
-	const char *text, *certificate; /* NULL if there is no such file */
+	const char *hostname; /* by which HAProxy finds its own entry among the peers */
+	const char *version;  /* of HAProxy; "" if it is not installed */
+	const char *sums;     /* of all files */
+	const char *text,
+		*certificate; /* NULL if there is no such file; see service_certificates.h */
+	struct words up;      /* "BACKEND/SERVER" for the servers that are up for its balancer */
 	struct service_file file;
 	struct words ports;     /* on which it listens */
 	struct words addresses; /* NAME=ADDRESS for the backends whose names resolve there */
+};
+
+/* What the user has written after certificate=. */
+struct certificate_changes {
+	struct certificates renewed, added;
+	struct words removed; /* names */
+	bool removes_all;
 };
 
 struct service {
@@ -55,14 +67,17 @@ struct service {
 
 	/* What is wanted. */
 	struct service_settings settings;
-	struct words homes;         /* for each address, if the user names them */
-	const char *certificate;    /* a new one with its mark, or NULL */
-	long long certificate_ends; /* 0 if that is unknown */
-	const char *leaving;        /* a VM that is about to be removed, or NULL */
-	bool keeps_hosts;           /* the allow list stays as it is */
+	struct words homes; /* for each address, if the user names them */
+	struct certificate_changes certificate_changes;
+	const char *leaving; /* a VM that is about to be removed, or NULL */
+	bool keeps_hosts;    /* the allow list stays as it is */
 
 	/* What follows from that. */
 	struct words hosts;
+	struct words absent;     /* hosts that are left out until they are online again */
+	const char *certificate; /* all certificates if the user has named any, or NULL */
+	const struct certificate *first_to_renew; /* of those, or NULL */
+	int certificates;                         /* how many it has, changed or not */
 	struct backends backends;
 	struct service_host
 		*host; /* of a balancer's `hosts`, then of former hosts that are online */

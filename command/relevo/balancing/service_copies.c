@@ -2,9 +2,11 @@
 /* service_copies: the certificate has a private key, so it is only ever the input of a command. */
 #include "balancing/service_copies.h"
 
+#include "balancing/service_certificates.h"
 #include "balancing/service_haproxy.h"
 #include "balancing/service_hosts.h"
 #include "balancing/service_resources.h"
+#include "balancing/service_trial.h"
 #include "base/state.h"
 #include "cli/common.h"
 #include "remote/plan_run.h"
@@ -75,7 +77,8 @@ static enum exit_code check_host(const struct service *service, int index)
 	}
 }
 
-static enum exit_code choose_additions(struct service *service, struct service_additions *ret)
+static enum exit_code choose_additions(
+	struct service *service, struct service_additions *ret, const char **ret_source)
 {
 	struct service_file *files = arena_alloc((size_t)service->queried * sizeof(*files));
 	int chosen, conflict;
@@ -98,6 +101,7 @@ static enum exit_code choose_additions(struct service *service, struct service_a
 			"'%s' in '%s' on '%s' discards the service's mode, timeouts and retries",
 			service_additions_find_defaults(ret), service->path,
 			service->host[chosen].name);
+	*ret_source = ret->is_edited ? service->host[chosen].name : NULL;
 	if (ret->is_edited)
 		words_add(&service->notes, arena_printf("all hosts get your additions to %s on %s",
 						   service->path, service->host[chosen].name));
@@ -143,12 +147,22 @@ static bool is_same(const char *one, const char *other)
 	return one && other ? strcmp(one, other) == 0 : one == other;
 }
 
+enum exit_code service_choose_certificates(struct service *service)
+{
+	enum exit_code code = service_change_certificates(service, find_certificate(service));
+
+	service->certificates = service_split_certificates(find_certificate(service)).count;
+	return code;
+}
+
 /* Hosts that had the same text share a step, because its rollback restores that text. */
 static void plan_writes(const struct service *service, struct plan *plan, const char *path,
 	const char *input, const char *const old[], const struct words *hosts)
 {
 	const xmlNode *balancer = service->present.balancer;
 	struct words parameters = balancer ? service_parameters(balancer) : (struct words){ 0 };
+	bool is_file = path == service->path;
+	const char *writer = is_file ? "relevo_replace_private" : "relevo_write_certificates";
 	struct words planned = { 0 };
 
 	for (int i = 0; i < hosts->count; i++) {
@@ -163,16 +177,18 @@ static void plan_writes(const struct service *service, struct plan *plan, const 
 				words_add(&planned, hosts->word[j]);
 			}
 		step = plan_add_step(plan, words_join(&group, " "), "mkdir -p /etc/relevo");
-		shell_add(&step->run, "relevo_replace_private %s", path);
+		shell_add(&step->run, "%s %s", writer, path);
 		step->input = input;
 		step->undo_input = old[i];
 		if (!old[i])
-			step->undo = shell_command("relevo_remove_replaced %s", path);
+			step->undo = shell_command("%s %s",
+				is_file ? "relevo_remove_replaced" : "relevo_remove_certificates",
+				path);
 		else if (!balancer)
-			step->undo = shell_command("relevo_replace_private %s", path);
+			step->undo = shell_command("%s %s", writer, path);
 		else
-			step->undo = shell_command("relevo_restore_and_reload %s %s %p", path,
-				xml_get(balancer, "id"), &parameters);
+			step->undo = shell_command("relevo_restore_and_reload %s %s %s %p", writer,
+				path, xml_get(balancer, "id"), &parameters);
 	}
 }
 
@@ -204,8 +220,9 @@ static enum exit_code plan_certificate(
 		old[hosts.count] = host->certificate;
 		words_add(&hosts, host->name);
 	}
-	if (plan_options.print)
-		wanted = arena_printf("%s" HIDDEN_CERTIFICATE, certificate_mark(service));
+	for (int i = 0; i < service->certificates && plan_options.print; i++)
+		wanted = arena_printf(
+			"%s%s" HIDDEN_CERTIFICATE, i ? wanted : "", certificate_mark(service));
 	plan_writes(service, plan, service->certificate_path, wanted, old, &hosts);
 	return EXIT_OK;
 }
@@ -264,14 +281,20 @@ static void plan_reload(const struct service *service, struct plan *plan)
 	step->shows_output = true;
 }
 
-static void plan_haproxy_check(
-	const struct service *service, struct plan *plan, const char *file, const char *certificate)
+/* A refusal names the first host, which should be the `source` of an edit, if there is one. */
+static void plan_haproxy_check(const struct service *service, struct plan *plan, const char *file,
+	const char *certificate, const char *source)
 {
+	struct words hosts = { 0 };
 	int lines = 0;
 
+	if (source && words_contain(&service->hosts, source))
+		words_add(&hosts, source);
+	for (int i = 0; i < service->hosts.count; i++)
+		words_add_once(&hosts, service->hosts.word[i]);
 	for (const char *at = file; *at; at++)
 		lines += *at == '\n';
-	plan_add_check(plan, words_join(&service->hosts, " "), "HAProxy refuses the configuration",
+	plan_add_check(plan, words_join(&hosts, " "), "HAProxy refuses the configuration",
 		shell_command("relevo_check_haproxy %s %s %d", service->path,
 			service->certificate_path, lines))
 		->input = arena_printf("%s%s", file, certificate ? certificate : "");
@@ -326,12 +349,12 @@ enum exit_code service_plan_copies(struct service *service, struct plan *plan)
 	struct service_additions additions;
 	struct words peers = { 0 };
 	enum exit_code code = EXIT_OK;
-	const char *file;
+	const char *file, *source = NULL;
 
 	for (int i = 0; i < service->hosts.count && code == EXIT_OK; i++)
 		code = check_host(service, i);
 	if (code == EXIT_OK)
-		code = choose_additions(service, &additions);
+		code = choose_additions(service, &additions, &source);
 	if (code == EXIT_OK && service->settings.value[SERVICE_PEERS_PORT])
 		code = service_find_peers(service, &peers);
 	if (code == EXIT_OK && service->settings.value[SERVICE_TLS] && !certificate)
@@ -346,11 +369,13 @@ enum exit_code service_plan_copies(struct service *service, struct plan *plan)
 	if (!certificate && check_unused_certificate(service, file) != EXIT_OK)
 		return EXIT_REFUSED;
 	note_source(service, &additions);
-	plan_haproxy_check(service, plan, file, certificate);
+	plan_haproxy_check(service, plan, file, certificate, source);
 	plan_file(service, plan, file);
 	if (service->present.balancer &&
-		(plan->end != end || !service_is_settled(&service->present)))
+		(plan->end != end || !service_is_settled(&service->present))) {
 		plan_reload(service, plan);
+		service_insert_trial(service, end ? end : &plan->steps, file);
+	}
 	if (service->present.balancer)
 		plan_forgetting(service, plan);
 	return EXIT_OK;
@@ -390,8 +415,7 @@ void service_plan_cleanup(struct service *service, struct plan *plan)
 
 		if (!(stays && value[SERVICE_TLS]) &&
 			is_own_certificate(service, host->certificate))
-			shell_add(&run, "relevo_remove_marked %s %s", service->certificate_path,
-				SERVICE_CERTIFICATE_MARK);
+			shell_add(&run, "relevo_remove_certificates %s", service->certificate_path);
 		if (run.text)
 			plan_add_commands(plan, host->name, run)->no_rollback = true;
 	}

@@ -7,6 +7,9 @@
 #include "cli/message.h"
 #include "remote/plan.h"
 
+/* Sets the certificates of a service with TLS, from those of the queried hosts and the user's. */
+enum exit_code service_choose_certificates(struct service *service);
+
 /* Checks under the locks that each queried host still has the files that were read. */
 void service_require_same_copies(const struct service *service, struct plan *plan);
 

@@ -65,17 +65,16 @@ static enum exit_code open_service(struct service *ret, const struct service_clu
 	return code;
 }
 
-/* A host that is down must not fail the join of another host that the service has no use for. */
+/* A host that is down stays in the allow list if the service has no use for the host that joins. */
 static bool can_wait_for_host(const struct service *service)
 {
-	struct words present = service_present_hosts(service), holders = service_holders(service);
+	struct words holders = service_holders(service);
 	struct service wanted = *service;
 
 	if (!service_is_settled(&service->present) || !service->present.balancer ||
 		strcmp(words_join(&holders, ","), served_setting(&service->present, "holders")) !=
 			0 ||
-		service_choose_hosts(&wanted) != EXIT_OK || !service_find_missing_host(&wanted) ||
-		strcmp(words_join(&present, " "), words_join(&wanted.hosts, " ")) != 0)
+		service_choose_hosts(&wanted) != EXIT_OK || !service_find_missing_host(&wanted))
 		return false;
 	cli_report(service->name,
 		"warning: its files were not checked, because %s is not online (relevo serve %s checks them later)",

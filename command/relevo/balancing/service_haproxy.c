@@ -46,6 +46,7 @@ static void write_defaults(struct words *lines, const struct service *service)
 	add_line(lines, "\tretries 3");
 	add_line(lines, "\toption redispatch 1");
 	add_line(lines, "\ttimeout connect 2s");
+	add_line(lines, "\ttimeout check 10s");
 	add_line(lines, "\ttimeout client %s", is_tcp ? "1h" : "60s");
 	add_line(lines, "\ttimeout server %s", is_tcp ? "1h" : "60s");
 	if (is_tcp)
@@ -78,6 +79,8 @@ static void write_frontend(struct words *lines, const struct service *service)
 	const struct words *ports = service_list(settings, SERVICE_PORT);
 	const char *tls = arena_printf(" ssl crt %s", service->certificate_path);
 
+	if (service->certificates > 1)
+		tls = arena_printf("%s crt " SERVED_CERTIFICATES, tls, service->name);
 	add_line(lines, "frontend %s", service->name);
 	for (int i = 0; i < addresses->count; i++)
 		for (int j = 0; j < ports->count; j++)
@@ -91,16 +94,20 @@ static void write_frontend(struct words *lines, const struct service *service)
 		add_line(lines,
 			"\thttp-request set-header X-Forwarded-Proto http unless { ssl_fc }");
 	}
+	for (int i = 1; i < ports->count && service_has_port_pools(settings); i++)
+		add_line(lines, "\tuse_backend %s if { dst_port %s }",
+			service_pool(service->name, settings, ports->word[i]), ports->word[i]);
 	add_line(lines, "\tdefault_backend " SERVED_BACKEND, service->name);
 }
 
 /* A table of type ipv6 holds IPv4 clients too. A name that does not resolve stops no other server.
  */
-static void write_backend(struct words *lines, const struct service *service)
+static void write_backend(struct words *lines, const struct service *service, const char *port)
 {
 	const char *const *value = service->settings.value;
+	const char *pool = service_pool(service->name, &service->settings, port);
 
-	add_line(lines, "backend " SERVED_BACKEND, service->name);
+	add_line(lines, "backend %s", pool);
 	add_line(lines, "\tbalance %s", value[SERVICE_TCP] ? "leastconn" : "roundrobin");
 	if (value[SERVICE_CHECK])
 		add_line(lines, "\toption httpchk GET '%s'", value[SERVICE_CHECK]);
@@ -110,22 +117,42 @@ static void write_backend(struct words *lines, const struct service *service)
 		add_line(lines, "\tstick on src");
 	}
 	if (is_sticky_by(service, "cookie"))
-		add_line(lines, "\tcookie relevo-%s insert indirect nocache httponly",
-			service->name);
+		add_line(lines, "\tcookie relevo-%s%s insert indirect nocache httponly",
+			service->name, strchr(pool, ':') ? arena_printf(".%s", port) : "");
 	add_line(lines,
 		"\tdefault-server check inter 2s fastinter 500ms downinter 1s fall 3 rise 2 init-addr libc,none");
+	add_line(lines, "\tdefault-server on-marked-down shutdown-sessions");
 }
 
-static void write_servers(struct words *lines, const struct service *service)
+static void write_servers(struct words *lines, const struct service *service, const char *port)
 {
+	bool has_pools = service_has_port_pools(&service->settings);
+
 	for (struct backend *server = service->backends.first; server; server = server->next) {
 		const char *cookie = arena_printf(
 			" cookie %08x", (unsigned)words_hash(&(struct words){ &server->name, 1 }));
 
+		if (has_pools && strcmp(server->port, port) != 0)
+			continue;
 		add_line(lines, "\tserver %s %s%s%s", server->name,
 			service_endpoint(server->host, server->port),
 			server->fallback ? arena_printf(FALLBACK "%s", server->fallback) : "",
 			is_sticky_by(service, "cookie") ? cookie : "");
+	}
+}
+
+/* The user's lines extend the first port's pool, so the pools of the other ports get a copy. */
+static void write_other_pools(
+	struct words *lines, const struct service *service, const char *additions)
+{
+	const struct words *ports = service_list(&service->settings, SERVICE_PORT);
+
+	for (int i = 1; i < ports->count && service_has_port_pools(&service->settings); i++) {
+		write_backend(lines, service, ports->word[i]);
+		if (additions && *additions)
+			add_line(lines, "%.*s", (int)strlen(additions) - 1, additions);
+		write_servers(lines, service, ports->word[i]);
+		words_add(lines, "");
 	}
 }
 
@@ -145,6 +172,7 @@ const char *service_haproxy_file(const struct service *service, const struct wor
 	const struct service_additions *additions)
 {
 	struct words lines[SERVICE_BLOCKS] = { 0 };
+	const char *port = service_list(&service->settings, SERVICE_PORT)->word[0];
 	const char *blocks[SERVICE_BLOCKS];
 
 	write_global(&lines[BLOCK_GLOBAL]);
@@ -152,8 +180,9 @@ const char *service_haproxy_file(const struct service *service, const struct wor
 	if (is_sticky_by(service, "source"))
 		write_peers(&lines[BLOCK_FRONTEND], service, peers);
 	write_frontend(&lines[BLOCK_FRONTEND], service);
-	write_backend(&lines[BLOCK_BACKEND], service);
-	write_servers(&lines[BLOCK_SERVERS], service);
+	write_other_pools(&lines[BLOCK_BACKEND], service, additions->text[BLOCK_SERVERS]);
+	write_backend(&lines[BLOCK_BACKEND], service, port);
+	write_servers(&lines[BLOCK_SERVERS], service, port);
 	for (int i = 0; i < SERVICE_BLOCKS; i++)
 		blocks[i] = lines[i].count ? arena_printf("%s\n", words_join(&lines[i], "\n")) : "";
 	return service_file_format(service->name, blocks, additions);

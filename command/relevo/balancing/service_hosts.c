@@ -5,6 +5,7 @@
 #include <sys/socket.h>
 
 #include "balancing/service_haproxy.h"
+#include "base/state.h"
 #include "cib/corosync_conf.h"
 #include "cli/common.h"
 #include "cluster/host_lookup.h"
@@ -60,26 +61,25 @@ static struct words list_candidates(const xmlNode *cib, const char *zone)
 	return has_vm_hosts ? vm_hosts : all;
 }
 
-static struct words choose_candidates(struct service *service)
+/* A host that is off would return with outdated files. An address alone has no files. */
+static void leave_out_absent(struct service *service, bool is_named)
 {
-	const char *zone = service->settings.value[SERVICE_ZONE];
-	struct words all = list_candidates(service->cluster->cib, zone ? zone : ""), hosts = { 0 };
+	const struct words all = service->hosts;
 
-	for (int i = 0; i < all.count; i++)
-		if (service_cluster_is_online(service->cluster, all.word[i]) ||
-			served_has_host(&service->present, all.word[i]))
-			words_add(&hosts, all.word[i]);
-		else
-			words_add(&service->notes,
-				arena_printf(
-					"%s is left out, because it is not online (relevo serve %s adds it later)",
-					all.word[i], service->name));
-	return hosts;
+	service->hosts = service->absent = (struct words){ 0 };
+	for (int i = 0; i < all.count; i++) {
+		bool stays = service_cluster_is_online(service->cluster, all.word[i]) ||
+			     (!service->settings.value[SERVICE_TO] &&
+				     (is_named || served_has_host(&service->present, all.word[i])));
+
+		words_add(stays ? &service->hosts : &service->absent, all.word[i]);
+	}
 }
 
 enum exit_code service_choose_hosts(struct service *service)
 {
 	const char **named = &service->settings.value[SERVICE_HOSTS];
+	const char *zone = service->settings.value[SERVICE_ZONE];
 
 	if (service->keeps_hosts && service_is_settled(&service->present)) {
 		service->hosts = service_present_hosts(service);
@@ -87,8 +87,9 @@ enum exit_code service_choose_hosts(struct service *service)
 		service->hosts = select_nodes(service->cluster->cib, words_split_list(*named));
 		*named = words_join(&service->hosts, ",");
 	} else {
-		service->hosts = choose_candidates(service);
+		service->hosts = list_candidates(service->cluster->cib, zone ? zone : "");
 	}
+	leave_out_absent(service, *named);
 	if (!service->hosts.count)
 		return cli_error(0, "name its hosts, or another zone",
 			"no host that is online can serve '%s'", service->name);
@@ -97,10 +98,18 @@ enum exit_code service_choose_hosts(struct service *service)
 
 const char *service_find_missing_host(const struct service *service)
 {
-	for (int i = 0; i < service->hosts.count; i++)
-		if (!service_cluster_is_online(service->cluster, service->hosts.word[i]))
-			return service->hosts.word[i];
-	return NULL;
+	const struct words present = service_present_hosts(service);
+	const char *missing = NULL;
+	int online = 0;
+
+	for (int i = 0; i < present.count; i++)
+		if (words_contain(&service->absent, present.word[i]))
+			missing = present.word[i];
+		else if (words_contain(&service->hosts, present.word[i]))
+			online++;
+		else
+			return NULL;
+	return online == service->hosts.count ? missing : NULL;
 }
 
 struct words service_holders(const struct service *service)
@@ -151,10 +160,14 @@ static struct service_host parse_host(const char *name, const struct host_call *
 		.sums = part_text(call->text, "sums"),
 		.text = read_file(call->text, "file", word_at(sums, 1)),
 		.certificate = read_file(call->text, "certificate", word_at(sums, 3)),
+		.up = part_words(call->text, "servers"),
 		.ports = part_words(call->text, "ports"),
 		.addresses = part_words(call->text, "addresses"),
 	};
 
+	if (*part_text(call->text, "others"))
+		host.certificate = arena_printf(
+			"%s%s", host.certificate ?: "", part_text(call->text, "others"));
 	if (host.text)
 		host.file = service_file_parse(name, host.text, strlen(host.text));
 	return host;
@@ -190,6 +203,15 @@ static const char *choose_fallback(const struct service *service, const struct b
 	return found ? found : old;
 }
 
+static const char *find_socket(const struct service *service)
+{
+	const xmlNode *balancer = service->present.balancer;
+
+	if (balancer && *cib_parameter(balancer, "socket"))
+		return cib_parameter(balancer, "socket");
+	return balancer ? arena_printf(STATE_DIR "/balancer-%s.sock", xml_get(balancer, "id")) : "";
+}
+
 enum exit_code service_query_hosts(struct service *service, const struct words *hosts)
 {
 	const struct words holders = service_holders(service);
@@ -208,8 +230,8 @@ enum exit_code service_query_hosts(struct service *service, const struct words *
 	service->host = arena_alloc((size_t)(all.count + 1) * sizeof(*service->host));
 	service->queried = all.count;
 	code = host_ask_all(calls, service->cluster->self, all.word, all.count,
-		shell_command("relevo_service_facts %s %s %p", service->path,
-			service->certificate_path, &names));
+		shell_command("relevo_service_facts %s %s %s %p", service->path,
+			service->certificate_path, find_socket(service), &names));
 	for (int i = 0; i < all.count; i++) {
 		service->host[i] = parse_host(service->name, &calls[i]);
 		free(calls[i].text);

@@ -11,11 +11,11 @@ struct words service_present_hosts(const struct service *service);
 
 /*
  * Sets `hosts`: those that the user has named, or else the directors of the service's zone, or else
- * its VM hosts. One that is not online is not added.
+ * its VM hosts. Those that are not online go to `absent` instead.
  */
 enum exit_code service_choose_hosts(struct service *service);
 
-/* The first of `hosts` that is not online, or NULL. */
+/* An absent host, if `hosts` differs from the allow list only by such hosts; or NULL. */
 const char *service_find_missing_host(const struct service *service);
 
 /* The cluster's nodes that may have files of the service. */

@@ -72,19 +72,9 @@ static void warn_of_plain_http(struct service *service)
 
 static enum exit_code check_hosts(const struct service *service)
 {
-	const char *missing = service_find_missing_host(service);
-
-	if (missing && service->settings.value[SERVICE_TO])
-		return cli_error(0,
-			service->present.settings
-				? arena_printf(
-					  "try again when it is back, or after relevo change %s hosts=-%s",
-					  service->name, missing)
-				: "try again when it is back",
-			"'%s' is missing: it would return with an outdated configuration of '%s'",
-			missing, service->name);
 	for (int i = 0; i < service->homes.count; i++)
-		if (!words_contain(&service->hosts, service->homes.word[i]))
+		if (!words_contain(&service->hosts, service->homes.word[i]) &&
+			!words_contain(&service->absent, service->homes.word[i]))
 			return cli_error(0,
 				arena_printf("its hosts are %s", words_join(&service->hosts, ", ")),
 				"'%s' cannot be a home of '%s'", service->homes.word[i],
@@ -104,6 +94,8 @@ static enum exit_code survey(struct service *service)
 	if (code == EXIT_OK)
 		code = service_query_hosts(
 			service, has_balancer ? &service->hosts : &(struct words){ 0 });
+	if (code == EXIT_OK && service->settings.value[SERVICE_TLS])
+		code = service_choose_certificates(service);
 	if (code != EXIT_OK)
 		return code;
 	service_choose_peers_port(service);
@@ -128,12 +120,27 @@ static const char *list_holders(const struct service *service, bool is_cleaned)
 static void plan_beginning(
 	const struct service *service, struct cib_draft *draft, struct plan *plan)
 {
-	service_store(service, draft, "version", SERVED_VERSION);
+	service_store(service, draft, "version",
+		service->certificates > 1 ? SERVED_VERSION_SNI : SERVED_VERSION);
 	for (int key = 0; key < SERVICE_KEYS; key++)
 		service_store(service, draft, service_key_name(key), service->settings.value[key]);
 	service_store(service, draft, "holders", list_holders(service, false));
 	service_store(service, draft, "state", NULL);
 	plan_commit_draft(plan, draft, NULL);
+}
+
+static void store_expiry(const struct service *service, struct cib_draft *draft)
+{
+	const struct certificate *first = service->first_to_renew;
+
+	service_store(service, draft, "expires",
+		first ? arena_printf("%lld", (long long)first->dates.ends) : NULL);
+	service_store(service, draft, "lifetime",
+		first ? arena_printf("%lld", (long long)(first->dates.ends - first->dates.begins))
+		      : NULL);
+	service_store(service, draft, "expiring",
+		first && first->names.count && service->certificates > 1 ? first->names.word[0]
+									 : NULL);
 }
 
 static void plan_end(const struct service *service, struct cib_draft *draft, struct plan *plan)
@@ -148,10 +155,7 @@ static void plan_end(const struct service *service, struct cib_draft *draft, str
 	words_add(&all, words_join(&service->hosts, " "));
 	service_store(service, draft, "backends", backends);
 	if (service->certificate || !service->settings.value[SERVICE_TLS])
-		service_store(service, draft, "expires",
-			service->certificate && service->certificate_ends
-				? arena_printf("%lld", service->certificate_ends)
-				: NULL);
+		store_expiry(service, draft);
 	service_store(service, draft, "holders", list_holders(service, true));
 	service_store(service, draft, "state", arena_printf("%08x", (unsigned)words_hash(&all)));
 	plan_commit_draft(plan, draft, NULL);
@@ -163,6 +167,17 @@ static enum exit_code plan_deletion(
 	enum exit_code code = service_check_dependents(service, draft);
 
 	return code == EXIT_OK ? service_plan_deletion(service, draft, plan) : code;
+}
+
+/* If nothing changes, an absent host has current files, and stays in the allow list. */
+static bool is_unchanged_but_for_absent(const struct service *service)
+{
+	for (int key = 0; key < SERVICE_KEYS; key++)
+		if (strcmp(served_setting(&service->present, service_key_name(key)),
+			    service->settings.value[key] ?: "") != 0)
+			return false;
+	return service_is_settled(&service->present) && !service->homes.count &&
+	       service_find_missing_host(service);
 }
 
 /* `ret_has_work` is false if the steps would only note their own beginning and end. */
@@ -181,8 +196,13 @@ static enum exit_code plan_steps(
 	begun = plan->end;
 	if (code == EXIT_OK && service->settings.value[SERVICE_TO])
 		code = service_plan_copies(service, plan);
-	if (code != EXIT_OK)
+	if (code != EXIT_OK || (plan->end == begun && is_unchanged_but_for_absent(service)))
 		return code;
+	for (int i = 0; i < service->absent.count; i++)
+		words_add(&service->notes,
+			arena_printf(
+				"%s is left out, because it is not online (relevo serve %s adds it later)",
+				service->absent.word[i], service->name));
 	service_plan_resources(service, draft, plan);
 	code = plan_deletion(service, draft, plan);
 	service_plan_cleanup(service, plan);
@@ -224,8 +244,11 @@ enum exit_code service_plan_removal(struct service *service, struct plan *plan)
 	for (int i = 0; i < holders.count; i++)
 		if (!service_cluster_is_online(service->cluster, holders.word[i]))
 			words_add(&service->notes,
-				arena_printf("%s is not online: delete %s and %s there by hand",
-					holders.word[i], service->path, service->certificate_path));
+				arena_printf(
+					"%s is not online: delete %s, %s and " SERVED_CERTIFICATES
+					" there by hand",
+					holders.word[i], service->path, service->certificate_path,
+					service->name));
 	if (!service->present.addresses &&
 		cib_find_primitive(service->cluster->cib, arena_printf("%s-ip1", service->name)))
 		words_add(&service->notes,

@@ -260,7 +260,8 @@ static void set_home(struct cib_draft *draft, const xmlNode *primitive, const ch
 	xml_set(home, "node", host);
 }
 
-/* A home stays as long as it is one of the hosts. A single address needs none. */
+/* A home stays as long as it is one of the hosts, even an absent one. A single address needs none.
+ */
 static void write_homes(const struct service *service, struct cib_draft *draft,
 	xmlNode *const primitives[], int count)
 {
@@ -272,7 +273,8 @@ static void write_homes(const struct service *service, struct cib_draft *draft,
 		if (service->homes.count)
 			set_home(draft, primitives[i], service->homes.word[i]);
 		home = find_home(draft, primitives[i]);
-		if (words_contain(&service->hosts, xml_get(home, "node")))
+		if (words_contain(&service->hosts, xml_get(home, "node")) ||
+			words_contain(&service->absent, xml_get(home, "node")))
 			words_add(&homes, xml_get(home, "node"));
 		else
 			xml_remove(home);

@@ -94,6 +94,8 @@ static const char *parse_target(const char *text, const char **ret)
 	struct service_target target;
 	const char *host, *port;
 
+	if (strstr(text, "://"))
+		return "is a URL, and a backend is only HOST:PORT";
 	if (!strchr(text, ':'))
 		return NO_PORT;
 	target = service_target(text);
@@ -286,18 +288,78 @@ bool service_port_has_tls(const struct service_settings *settings, const char *p
 	       (settings->value[SERVICE_TCP] || strcmp(port, "80") != 0);
 }
 
+static struct words list_backend_ports(const struct service_settings *settings)
+{
+	const struct words *targets = service_list(settings, SERVICE_TO);
+	struct words ports = { 0 };
+
+	for (int i = 0; i < targets->count; i++)
+		words_add_once(&ports, service_target(targets->word[i]).port);
+	return ports;
+}
+
 /* NULL if the backends have different ports. */
 static const char *default_port(const struct service_settings *settings)
 {
-	const struct words *targets = service_list(settings, SERVICE_TO);
-	const char *port = service_target(targets->word[0]).port;
+	const struct words ports = list_backend_ports(settings);
 
 	if (settings->value[SERVICE_TLS] && !settings->value[SERVICE_TCP])
 		return "443";
-	for (int i = 1; i < targets->count; i++)
-		if (strcmp(service_target(targets->word[i]).port, port) != 0)
-			return NULL;
-	return port;
+	return ports.count == 1 ? ports.word[0] : NULL;
+}
+
+static int count_common_ports(const struct service_settings *settings)
+{
+	const struct words ports = list_backend_ports(settings);
+	int count = 0;
+
+	for (int i = 0; i < ports.count; i++)
+		count += words_contain(service_list(settings, SERVICE_PORT), ports.word[i]);
+	return count;
+}
+
+bool service_has_port_pools(const struct service_settings *settings)
+{
+	int common = count_common_ports(settings);
+
+	return common > 1 && common == service_list(settings, SERVICE_PORT)->count &&
+	       common == list_backend_ports(settings).count;
+}
+
+const char *service_pool(
+	const char *name, const struct service_settings *settings, const char *port)
+{
+	if (!service_has_port_pools(settings) ||
+		strcmp(port, service_list(settings, SERVICE_PORT)->word[0]) == 0)
+		return arena_printf(SERVED_BACKEND, name);
+	return arena_printf(SERVED_BACKEND ":%s", name, port);
+}
+
+/* Two ports of one host are more often two protocols than two instances of one server. */
+static bool repeats_host(const struct service_settings *settings)
+{
+	const struct words *targets = service_list(settings, SERVICE_TO);
+	struct words hosts = { 0 };
+
+	for (int i = 0; i < targets->count; i++)
+		words_add_once(&hosts, service_target(targets->word[i]).host);
+	return hosts.count < targets->count;
+}
+
+enum port_mix service_find_port_mix(
+	const struct service_settings *settings, const struct service_settings *old)
+{
+	int listening = service_list(settings, SERVICE_PORT)->count;
+	int behind = list_backend_ports(settings).count, common = count_common_ports(settings);
+	bool is_tcp = settings->value[SERVICE_TCP];
+
+	if (service_has_port_pools(settings) || (!common && !repeats_host(settings)) ||
+		listening + behind <= 2)
+		return PORTS_APART;
+	if (common > 1 ||
+		(is_tcp && (service_has_port_pools(old) || (listening > 1 && behind > 1))))
+		return PORTS_MIXED;
+	return is_tcp && common ? PORTS_MAY_MIX : PORTS_APART;
 }
 
 static const char *check_balancer(const struct service_settings *settings)
@@ -306,7 +368,7 @@ static const char *check_balancer(const struct service_settings *settings)
 	const char *const *value = settings->value;
 
 	if (!value[SERVICE_PORT])
-		return "its backends have different ports, so it needs a port of its own";
+		return "its backends have different ports, so 'port' must name all of them, or one for all backends";
 	if (value[SERVICE_TLS] && !service_port_has_tls(settings, value[SERVICE_PORT]))
 		return "port 80 has no TLS, so the certificate needs another port, such as 443";
 	if (value[SERVICE_TCP] && value[SERVICE_STICKY] &&

@@ -47,6 +47,18 @@ const char *service_complete(struct service_settings *settings);
 /* With a certificate, every port has TLS, except HTTP's port 80. */
 bool service_port_has_tls(const struct service_settings *settings, const char *port);
 
+/* True if it listens on just the ports of its backends, of which each port then reaches its own. */
+bool service_has_port_pools(const struct service_settings *settings);
+
+/* The name of HAProxy's backend section for a listening port. */
+const char *service_pool(
+	const char *name, const struct service_settings *settings, const char *port);
+
+/* Whether clients would reach a backend of another protocol. `old` is from before the change. */
+enum port_mix { PORTS_APART, PORTS_MAY_MIX, PORTS_MIXED };
+enum port_mix service_find_port_mix(
+	const struct service_settings *settings, const struct service_settings *old);
+
 /* An item of SERVICE_TO. */
 enum target_kind { TARGET_VMS, TARGET_ADDRESS, TARGET_NAME /* of a VM, or else of a host */ };
 struct service_target {

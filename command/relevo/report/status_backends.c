@@ -7,6 +7,7 @@
 
 #include <jansson.h>
 
+#include "balancing/certificate_dates.h"
 #include "balancing/served.h"
 #include "balancing/service_backends.h"
 #include "balancing/service_context.h"
@@ -392,6 +393,27 @@ static bool report_missing_backends(struct finder *finder, const struct balanced
 	return true;
 }
 
+/* A host stays among the holders if it was not online when it was taken out of the allow list. */
+static void find_returned_hosts(struct finder *finder, const struct balanced *one)
+{
+	const struct words *holders = words_split_list(served_setting(&one->served, "holders"));
+	const struct cluster_state *cluster = &finder->query->cluster;
+
+	for (int i = 0; i < cluster->nodes; i++) {
+		const char *name = cluster->node[i].name;
+
+		if (!node_set_has(cluster_members(cluster), i) || !words_contain(holders, name) ||
+			served_has_host(&one->served, name))
+			continue;
+		set_advice(finder, "This updates the files of that host.", "relevo", "serve",
+			one->name, NULL);
+		report_problem(finder, PROBLEM_BALANCER,
+			about_resource_on(one->name, node_set_of(i)),
+			"%s has missed a change, and does not run it: run relevo serve %s", name,
+			one->name);
+	}
+}
+
 static bool has_operation(const struct operations *operations, enum operation_state state)
 {
 	for (int i = 0; i < operations->count; i++)
@@ -410,6 +432,7 @@ static void find_outdated_service(struct finder *finder, const struct balanced *
 	if (!served_is_supported(&one->served) || has_operation(operations, OPERATION_RUNNING))
 		return;
 	if (service_is_settled(&one->served)) {
+		find_returned_hosts(finder, one);
 		for (int i = 0; i < finder->query->cluster.nodes; i++)
 			if (report_missing_backends(finder, one, i))
 				break;
@@ -422,21 +445,30 @@ static void find_outdated_service(struct finder *finder, const struct balanced *
 	}
 }
 
-static void find_expired_certificate(struct finder *finder, const struct balanced *one)
+time_t balanced_certificate_end(const struct balanced *one)
 {
-	time_t ends = (time_t)strtoll(served_setting(&one->served, "expires"), NULL, 10);
-	struct tm date;
-	char day[32];
+	return (time_t)strtoll(served_setting(&one->served, "expires"), NULL, 10);
+}
 
-	if (!ends || ends > time(NULL) || !gmtime_r(&ends, &date) ||
-		!strftime(day, sizeof(day), "%F", &date))
+/* An older release has not stored the lifetime. */
+static void find_expiring_certificate(struct finder *finder, const struct balanced *one)
+{
+	time_t lifetime = (time_t)strtoll(served_setting(&one->served, "lifetime"), NULL, 10);
+	struct certificate_dates dates = { .ends = balanced_certificate_end(one) };
+	const char *name = served_setting(&one->served, "expiring");
+
+	if (dates.ends <= 0)
+		return;
+	dates.begins = lifetime > 0 ? dates.ends - lifetime : 0;
+	if (time(NULL) <= certificate_renewal_time(&dates))
 		return;
 	set_advice(finder,
-		"Clients refuse it. Name the renewed file, also if you have copied it to the hosts by hand.",
+		"Clients refuse an expired certificate. Name the renewed file, also if you have copied it to the hosts by hand.",
 		NULL);
 	report_problem(finder, PROBLEM_BALANCER, about_resource(one->name),
-		"its certificate expired on %s: run relevo change %s certificate=FILE", day,
-		one->name);
+		"its certificate%s%s %s on %s: run relevo change %s certificate=FILE",
+		*name ? " for " : "", name, dates.ends > time(NULL) ? "expires" : "expired",
+		certificate_format_day(dates.ends), one->name);
 }
 
 void find_backend_problems(struct finder *finder)
@@ -444,7 +476,7 @@ void find_backend_problems(struct finder *finder)
 	for (struct balanced one = { 0 }; balanced_next(finder->query, &one);) {
 		find_failed_backends(finder, &one);
 		find_unknown_backends(finder, &one);
-		find_expired_certificate(finder, &one);
+		find_expiring_certificate(finder, &one);
 		if (one.is_served)
 			find_outdated_service(finder, &one);
 	}

@@ -41,6 +41,9 @@ bool balanced_is_known(const struct balanced *one);
 /* True if the balancer runs, and some node can pass a request to no backend. */
 bool balanced_has_no_backend_up(const struct balanced *one);
 
+/* When the certificate that must be renewed first expires; 0 if that is unknown. */
+time_t balanced_certificate_end(const struct balanced *one);
+
 /* Texts in the arena, or "": "192.0.2.100"; "23 of 24" or "unknown"; "w11, w12". */
 const char *balanced_format_addresses(const struct balanced *one);
 const char *balanced_format_count(const struct balanced *one);

@@ -25,7 +25,7 @@ static const char *gather_certificate(struct doctor_facts *facts,
 			arena_append(facts->certificate, facts->certificates, certificate);
 		return NULL;
 	}
-	r = certificate_read_dates(NULL, certificate.file, deadline, &certificate.dates);
+	r = certificate_read_dates(certificate.file, deadline, &certificate.dates);
 	if (r == -ETIMEDOUT)
 		return arena_printf("%s's certificates: openssl timed out", owner);
 	if (r < 0)
@@ -59,9 +59,13 @@ const char *doctor_gather_service_certificates(
 			.service = service.name,
 		};
 
-		if (!obstacle && *served_setting(&service, "tls") &&
-			served_has_host(&service, facts->node))
+		if (!*served_setting(&service, "tls") || !served_has_host(&service, facts->node))
+			continue;
+		for (int i = 1; !obstacle && (i == 1 || access(certificate.file, F_OK) == 0); i++) {
 			obstacle = gather_certificate(facts, certificate, deadline);
+			certificate.file =
+				arena_printf(SERVED_CERTIFICATES "/%02d.pem", service.name, i);
+		}
 	}
 	return obstacle;
 }
@@ -72,8 +76,8 @@ static bool expires_soon(const struct doctor_certificate *certificate, time_t no
 	time_t left = certificate->dates.ends - now;
 	bool is_last_quarter = left < (certificate->dates.ends - certificate->dates.begins) / 4;
 
-	if (certificate->service) /* some last only six days */
-		return left < LATE_DAYS * DAY && is_last_quarter;
+	if (certificate->service)
+		return now > certificate_renewal_time(&certificate->dates);
 	return left < LATE_DAYS * DAY || (left < EARLY_DAYS * DAY && is_last_quarter);
 }
 

@@ -31,6 +31,7 @@ static const struct param rows[] = {
 		.name = "to",
 		.value_name = "BACKEND:PORT,...",
 		.str = &options.to,
+		.max = 256L * 256, /* bytes */
 		.separator = ',',
 		.summary =
 			"Balance over these backends: VMs by name or pattern, such as 'web*:80', addresses, and host names with a dot. Without this option, there is only the address.",
@@ -41,7 +42,7 @@ static const struct param rows[] = {
 		.str = &options.port,
 		.separator = ',',
 		.summary =
-			"Listen on these ports. The default is the port of the backends, or 443 for HTTP with a certificate.",
+			"Listen on these ports. If they are the ports of the backends, each reaches its own. The default is the port of the backends, or 443 for HTTP with a certificate.",
 	},
 	{
 		.name = "tcp",
@@ -61,9 +62,9 @@ static const struct param rows[] = {
 		.name = "certificate",
 		.value_name = "FILE,...",
 		.str = &options.certificate,
-		.once = true,
+		.separator = ',',
 		.summary =
-			"PEM files with a TLS certificate, its chain and its key. All ports then use TLS, except port 80 for HTTP.",
+			"PEM files with one or more TLS certificates, their chains and their keys. All ports then use TLS, except port 80 for HTTP.",
 	},
 	{
 		.name = "sticky",
