@@ -400,6 +400,14 @@ static void show_backends(const struct view *view)
 			sample_backends(view, &one, i);
 }
 
+static void show_certificates(const struct view *view)
+{
+	for (struct balanced one = { 0 }; balanced_next(view->query, &one);)
+		if (balanced_certificate_end(&one) > 0)
+			sample(view, LABELS("service", one.name),
+				(double)balanced_certificate_end(&one));
+}
+
 static struct outage_totals get_outage_totals(
 	const struct view *view, const struct cluster_service *service)
 {
@@ -529,6 +537,9 @@ static const struct {
 	{ "relevo_balancer_backends_known", "gauge",
 		"Whether the state of the backends is known for the load balancer on the node.",
 		show_known_backends },
+	{ "relevo_certificate_expiry_timestamp_seconds", "gauge",
+		"When the service's certificate that must be renewed first expires.",
+		show_certificates },
 	{ "relevo_mirror_copy_good", "gauge",
 		"Whether the node's DRBD replica is ready for a failover.", show_replicas },
 	{ "relevo_mirror_resync_ratio", "gauge", "Fraction of the DRBD resource that is in sync.",
