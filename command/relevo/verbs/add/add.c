@@ -803,7 +803,7 @@ static enum exit_code run_add(char *const operands[])
 		operation_warn_of_join(add.guest.cib);
 		code = add.guest.primitive ? resume_add(&add) : create_guest(&add);
 	}
-	if (code == EXIT_OK)
+	if (code == EXIT_OK && !add_is_restore()) /* which first writes the disks */
 		code = services_follow_new_vm(add.guest.id, &add_options.address);
 	return code;
 }

@@ -6,6 +6,7 @@
 #include <signal.h>
 #include <sys/stat.h>
 
+#include "balancing/service_follow.h"
 #include "cli/common.h"
 #include "cli/prompt.h"
 #include "cli/subcommand.h"
@@ -477,6 +478,8 @@ static enum exit_code run_restore(char *const operands[])
 		code = place_disks(&restore, operands + 1);
 	if (code == EXIT_OK)
 		code = restore_guest(&restore);
+	if (code == EXIT_OK && (restore.is_created || restore.may_fill))
+		code = services_follow_new_vm(restore.resource, &(struct prefix){ 0 });
 	restore_restic_close();
 	return code;
 }
