@@ -112,6 +112,13 @@ drive() { # FILE
 	ends_at 'ports of a service' 'limit of 16' with_ports
 	with_backends() { arguments serve www $at --port=80 "--to=$(seq -s, -f 192.0.2.7:%g "$1")"; }
 	ends_at 'items in `--to`' 'limit of 256' with_backends
+	with_certificates() {
+		for name in $(seq -f site%g "$1"); do
+			[ -e "$name.pem" ] || make_certificate "$name"
+		done
+		arguments serve www $at --to=192.0.2.7:80 "--certificate=$(seq -s, -f site%g.pem "$1")"
+	}
+	ends_at 'certificates of a service' '1 to 32' with_certificates
 	make_certificate one
 	with_certificate() { pad one.pem "$1" && arguments serve www $at --to=192.0.2.7:80 --certificate=one.pem; }
 	ends_at 'each file of `--certificate`' 'too large' with_certificate
