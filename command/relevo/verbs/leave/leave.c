@@ -4,6 +4,7 @@
  * have recorded about it. The host must be drained or off. Each step can be repeated, so the same
  * command resumes an interrupted run.
  */
+#include "balancing/served.h"
 #include "balancing/service_follow.h"
 #include "cib/corosync_conf.h"
 #include "cib/fence_devices.h"
@@ -530,6 +531,10 @@ static void plan_leaving_host(struct leave *leave)
 		return;
 	add_step(leave, leave->name, shell_command("relevo_forget_cluster"))->title =
 		"removing it from Corosync";
+	served_each (service, xmlDocGetRootElement(leave->cib))
+		add_step(leave, leave->name,
+			shell_command(
+				"relevo_remove_certificates " SERVED_CERTIFICATE, service.name));
 	if (leave->has_watchdog) {
 		add_step(leave, leave->name, shell_command(WATCHDOG_HOST " disable"));
 		add_step(leave, leave->name, shell_command(WATCHDOG_HOST " disable-quorumd"));
