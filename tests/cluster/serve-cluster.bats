@@ -170,6 +170,23 @@ has_slow_request() {
 	get "http://$ONE/"
 }
 
+@test "a check that all backends refuse is rolled back, and a renewal does not wait for a host that is off" {
+	run -1 relevo change www to=$NETWORK.3:9003
+	[[ $output == *'HTTP code 403'*'all changes were rolled back' ]] || fail "$output"
+	lab kill a
+	lab wait-fenced a
+	lab run b relevo change www certificate=/run/lab/one.crt,/run/lab/one.key --yes --timeout=60s
+	get --cacert /run/lab/one.crt "https://[$SIX]/"
+	lab on a
+	lab wait-online
+	lab run a ip address replace 2001:db8:9::1/64 dev br0 nodad
+	run -1 lab run a relevo status --timeout=60s
+	[[ $output == *'a has missed a change'* ]] || fail "$output"
+	relevo serve www
+	relevo move www a
+	get --cacert /run/lab/one.crt "https://[$SIX]/"
+}
+
 @test "a service that does not start leaves nothing, and then works with TCP on another port" {
 	run -1 relevo serve sql --address=$TWO/24 --to=$NETWORK.3:9004 --tcp --port=81 --hosts=a,b
 	[[ $output == *'does not start on b'*'all changes were rolled back' ]] || fail "$output"

@@ -351,6 +351,37 @@ is_rolled_back() { # REASON VERB ARGUMENT...
 }
 
 # bats test_tags=night
+@test "an older release's file with one pool for two ports gets a pool for each, although one port is dead" {
+	with_hosts 2
+	relevo serve www --address=192.0.2.100/24 --hosts=kvm-01 --port=9001,9003 --to=127.0.0.7:9001,127.0.0.7:9003 --yes
+	sed -i '/use_backend\|timeout check\|on-marked-down/d; /^backend www-servers:/,/^$/d; s/^\(# relevo begin [a-z]*\) .*/\1/
+		s/^# relevo end servers/\tserver 127.0.0.7:9003 127.0.0.7:9003\n&/' $FILE
+	start_balancer
+	until_true 10 eval 'OCF_CHECK_LEVEL=10 balancer monitor 2>&1 | grep -q 9003'
+	relevo serve www --yes
+	grep -x 'backend www-servers:9003' $FILE
+}
+
+# bats test_tags=night
+@test "a host that leaves loses the keys" {
+	with_hosts 3
+	make_certificate one
+	make_certificate two
+	relevo serve "${WWW[@]}" --certificate=one.pem,two.pem --yes
+	printf 'totem {\nversion: 2\ncluster_name: office\n}\nquorum {\nprovider: corosync_votequorum\n}\nnodelist {\n%s\n}\n' \
+		"$(printf 'node {\nname: kvm-0%s\nnodeid: %s\nring0_addr: 192.0.2.%s\n}\n' 1 1 1 2 2 2 3 3 3)" >/etc/corosync/corosync.conf
+	cibadmin --create --scope resources --xml-text '<primitive id="fence" class="stonith" type="fence_socket"/>'
+	stand_in fence_socket :
+	stand_in votes 'echo ok 3 2 1:1:kvm-01 2:1:kvm-02 3:1:kvm-03'
+	stand_in crm_simulate "CIB_file=$WORK/cib.xml exec /usr/sbin/crm_simulate \"\$@\""
+	mount --bind bin/votes /usr/libexec/relevo/votes
+	run plan leave kvm-03
+	umount -l /usr/libexec/relevo/votes
+	rm /etc/corosync/corosync.conf
+	[ "$(awk '/^# on / { host = $3 } /^relevo_remove_certificates / { print host, $2 }' plan)" = 'kvm-03 /etc/relevo/www.pem' ]
+}
+
+# bats test_tags=night
 @test "ports that would be mixed are refused, unless an older release has stored them, and 256 backends fit" {
 	with_hosts 2
 	changes_nothing 'another port' serve www --address=192.0.2.100/24 --tcp --port=80,443 --to=192.0.2.7:8080,192.0.2.7:8443

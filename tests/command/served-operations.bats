@@ -69,6 +69,9 @@ live() { # EXIT-CODE SUBCOMMAND [OPTION...]
 	settle
 	report "2 1 0 0 -www-servers/w1 +www-servers/w2 +www-servers/w3"
 	live 0 status
+	report "1 1 0 0 -www-servers/w2 +www-servers:8443/w3"
+	live 1 status
+	has '^! www: 1 of 2 backends is down: w2$'
 	report "0 3 0 0 -www-servers/w1 -www-servers/w2 -www-servers/w3"
 	settle --node-fail b
 	live 1 status

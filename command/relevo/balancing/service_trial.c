@@ -7,7 +7,23 @@
 
 #define TRIAL_SECONDS 70 /* the user may have raised "timeout check" to that of a request */
 
-/* A VM that is being removed may be the last backend. Its server is named VM or VM:PORT. */
+/*
+ * A VM that is being removed may be the last backend. Its server is named VM or VM:PORT. An older
+ * release has put the servers of all ports into one pool.
+ */
+static bool counts_for_port(const struct service *service, const char *name, const char *port)
+{
+	bool has_pools = service_has_port_pools(&service->settings) &&
+			 strcmp(served_setting(&service->present, "to"),
+				 service->settings.value[SERVICE_TO]) == 0;
+
+	for (const struct backend *server = service->backends.first; server; server = server->next)
+		if (has_pools && strcmp(server->name, name) == 0)
+			return strcmp(server->port, port) == 0;
+	return strcmp(arena_printf("%.*s", (int)strcspn(name, ":"), name),
+		       service->leaving ?: "") != 0;
+}
+
 static bool has_server_up(
 	const struct service *service, const struct service_host *host, const char *port)
 {
@@ -19,14 +35,11 @@ static bool has_server_up(
 		return false;
 	if (!host->text || !strstr(host->text, arena_printf("\nbackend %s\n", pool)))
 		pool = arena_printf(SERVED_BACKEND, service->name);
-	for (int i = 0; i < host->up.count; i++) {
-		const char *name = host->up.word[i], *server = name + strcspn(name, "/");
-
-		if (strcmp(arena_printf("%.*s", (int)(server - name), name), pool) == 0 &&
-			strcmp(arena_printf("%.*s", (int)strcspn(server, ":"), server),
-				arena_printf("/%s", service->leaving ?: "")) != 0)
+	pool = arena_printf("%s/", pool);
+	for (int i = 0; i < host->up.count; i++)
+		if (strncmp(host->up.word[i], pool, strlen(pool)) == 0 &&
+			counts_for_port(service, host->up.word[i] + strlen(pool), port))
 			return true;
-	}
 	return false;
 }
 

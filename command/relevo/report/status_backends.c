@@ -122,7 +122,9 @@ static int count_own_if_all_down(const struct balanced *one, const struct backen
 	char backend[BACKEND_NAME_MAX];
 
 	snprintf(backend, sizeof(backend), SERVED_BACKEND, one->name);
-	return one->is_served ? backend_report_all_down(report, backend) : -1;
+	if (!one->is_served || strstr(report->others, arena_printf("%s:", backend)))
+		return -1; /* the pool of another port may have a server */
+	return backend_report_all_down(report, backend);
 }
 
 static bool has_usable_server(const struct balanced *one, const struct backend_report *report)
