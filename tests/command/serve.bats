@@ -3,6 +3,7 @@
 # in: node
 # serve: relevo serve, and what change, add and remove do with a service (offline-services.bash). The suite
 # serve-cluster has a running cluster.
+# shellcheck disable=SC2030,SC2031 # run sets the output for each caller
 load ../support/offline-services.bash
 load ../support/interrupt.bash
 load ../support/certificates.bash
