@@ -1020,6 +1020,10 @@ print(*(one["what"] for one in json.load(sys.stdin)["findings"] if one["check"] 
 		-5 1 expires on
 		-91 -1 expired on
 	END
+	mkdir host/h1/relevo/www.certs
+	mv host/h1/relevo/www.pem host/h1/relevo/www.certs/01.pem
+	dated_certificate key -1 89 | cat key - >host/h1/relevo/www.pem
+	[[ $(findings service-certificate) == *"www.certs/01.pem' on 'h1' expired on "* ]]
 }
 
 @test "doctor finds a VM with io_uring on a host whose QEMU lacks it" {
