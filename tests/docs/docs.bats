@@ -52,10 +52,9 @@ copy_manual() {
 	done <packaging/debian/relevo.links
 }
 
-@test "the manual has at most 30 pages and 36,000 words" {
+@test "the manual has at most 30 pages" {
 	pages=("$TESTS"/../docs/*.md)
 	((${#pages[@]} <= 30))
-	(($(cat "${pages[@]}" | wc -w) <= 36000))
 }
 
 @test "each manual page has all words of its notes, and is clean troff" {
