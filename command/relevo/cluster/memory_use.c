@@ -129,7 +129,8 @@ static void check_limit(const char *name, void *data)
 		cib_node_by_name(cluster->cib, cluster->node[search->node].name), name);
 
 	for (int i = 0; i < cluster->services; i++)
-		if (node_set_has(search->places[i], search->node))
+		if (node_set_has(search->places ? search->places[i] : cluster->service[i].on,
+			    search->node))
 			left -= sum_utilization(&cluster->service[i], name);
 	if (left < sum_utilization(search->service, name))
 		search->found = name;
