@@ -8,6 +8,7 @@
 
 #include "base/xml_index.h"
 #include "cli/common.h"
+#include "cli/xml_edit.h"
 #include "cluster/allow_list.h"
 #include "cluster/cib_draft.h"
 #include "cluster/cib_effects.h"
@@ -46,31 +47,13 @@ static const char *format_mib(long long mib)
 	return memory_format(arena_alloc(24), mib);
 }
 
-static xmlNode *add_element(xmlNode *parent, const char *name, const char *id)
-{
-	xmlNode *element = xmlNewChild(parent, NULL, BAD_CAST name, NULL);
-
-	xmlSetProp(element, BAD_CAST "id", BAD_CAST arena_printf("relevo.capacity.%s", id));
-	return element;
-}
-
-static void add_option(xmlNode *parent, const char *set, const char *name, const char *value)
-{
-	const char *id = arena_printf("%s.%s", xml_get(parent, "id"), name);
-	xmlNode *pair =
-		add_element(add_element(parent, set, arena_printf("set.%s", id)), "nvpair", id);
-
-	xmlSetProp(pair, BAD_CAST "name", BAD_CAST name);
-	xmlSetProp(pair, BAD_CAST "value", BAD_CAST value);
-}
-
 static void clear_other_utilization(const xmlNode *parent)
 {
 	xml_each (child, parent, NULL)
 		if (!xml_named(parent, "utilization"))
 			clear_other_utilization(child);
 		else if (xml_named(child, "nvpair") && !xml_is(child, "name", "host_memory"))
-			xmlSetProp((xmlNode *)child, BAD_CAST "value", BAD_CAST "0");
+			xml_set((xmlNode *)child, "value", "0");
 }
 
 static xmlDoc *make_model(const xmlNode *original)
@@ -87,10 +70,14 @@ static xmlDoc *make_model(const xmlNode *original)
 	if (cib_knows_new_names(cib))
 		draft_set_property(cib, "fencing-enabled", "false");
 	clear_other_utilization(cib_configuration(cib));
-	cib_each_node (node, cib)
+	cib_each_node (node, cib) {
+		const char *id = arena_printf("relevo.capacity.%s", xml_get(node, "id"));
+
 		if (cib_memory(node) < 0)
-			add_option((xmlNode *)node, "utilization", "host_memory",
-				arena_printf("%lld", MEMORY_UNLIMITED));
+			xml_add(xml_add((xmlNode *)node, "utilization", "id", id, NULL), "nvpair",
+				"id", arena_printf("%s.memory", id), "name", "host_memory", "value",
+				arena_printf("%lld", MEMORY_UNLIMITED), NULL);
+	}
 	return model;
 }
 
@@ -103,8 +90,7 @@ static void add_shortfall(struct assessment *result, struct shortfall shortfall)
 	shortfall.failed = arena_printf("%s", shortfall.failed);
 	shortfall.vm = arena_printf("%s", shortfall.vm);
 	*end = memcpy(arena_alloc(sizeof(shortfall)), &shortfall, sizeof(shortfall));
-	if (!words_contain(&result->failures, shortfall.failed))
-		words_add(&result->failures, shortfall.failed);
+	words_add_once(&result->failures, shortfall.failed);
 }
 
 /* Adds the VMs that find no room although all hosts are up. `now` is the state before settling. */
@@ -259,17 +245,6 @@ static struct assessment assess(const xmlNode *cib, const char *hosts)
 	return result;
 }
 
-static const char *join_names(const struct words *names)
-{
-	const char *text = names->word[0];
-
-	for (int i = 1; i < names->count && i < NAMES_MAX; i++)
-		text = arena_printf("%s, %s", text, names->word[i]);
-	return names->count > NAMES_MAX
-		       ? arena_printf("%s and %d more", text, names->count - NAMES_MAX)
-		       : text;
-}
-
 static void describe_failure(
 	const struct assessment *result, const char *failed, bool is_enforced, struct words *lines)
 {
@@ -291,13 +266,14 @@ static void describe_failure(
 			room = one->memory - one->missing;
 	}
 	if (stranded.count)
-		words_add(lines,
-			arena_printf("%s, no other host can run %s.", when, join_names(&stranded)));
+		words_add(lines, arena_printf("%s, no other host can run %s.", when,
+					 words_summarize(&stranded, NAMES_MAX)));
 	if (unfit.count)
-		what = arena_printf(
-			"%s would not fit%s", join_names(&unfit), stopped.count ? ", and " : "");
+		what = arena_printf("%s would not fit%s", words_summarize(&unfit, NAMES_MAX),
+			stopped.count ? ", and " : "");
 	if (stopped.count)
-		what = arena_printf("%s%s would be stopped%s", what, join_names(&stopped),
+		what = arena_printf("%s%s would be stopped%s", what,
+			words_summarize(&stopped, NAMES_MAX),
 			*failed ? " to make room for another VM" : "");
 	if (*what)
 		words_add(
@@ -441,7 +417,7 @@ struct capacity_change capacity_compare(
 	if (lacking.count)
 		words_add(&change.lines,
 			arena_printf("The memory of %s is not known (utilization host_memory).",
-				join_names(&lacking)));
+				words_summarize(&lacking, NAMES_MAX)));
 	return change;
 }
 

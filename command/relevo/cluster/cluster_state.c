@@ -444,15 +444,6 @@ bool cluster_is_quorate(const xmlNode *cib)
 	return xml_is(cib, "have-quorum", "1") || xml_is(cib, "have-quorum", "true");
 }
 
-static const xmlNode *find_node(const xmlNode *cib, const char *name)
-{
-	const xmlNode *node = cib_next_node(cib, NULL);
-
-	while (node && !xml_is(node, "uname", name))
-		node = cib_next_node(cib, node);
-	return node;
-}
-
 static void add_site(struct cluster_state *cluster, const char *site)
 {
 	for (int i = 0; i < cluster->sites; i++)
@@ -474,7 +465,7 @@ static const char *spell_zone(const struct cluster_state *cluster, const xmlNode
 static void read_nodes(struct cluster_state *cluster, const char *fencings)
 {
 	status_each_node (node, cluster->status) {
-		const xmlNode *configured = find_node(cluster->cib, node.name);
+		const xmlNode *configured = cib_node_by_name(cluster->cib, node.name);
 		const char *zone = configured ? spell_zone(cluster, configured) : "";
 
 		cluster->node[cluster->nodes++] = (struct cluster_node){

@@ -8,6 +8,7 @@
 
 #include "base/key_table.h"
 #include "cli/common.h"
+#include "cli/xml_edit.h"
 #include "cluster/allow_list.h"
 #include "cluster/cluster_state.h"
 #include "cluster/constraints.h"
@@ -133,12 +134,10 @@ static void reduce_element(xmlNode *element)
 	}
 	for (xmlNode *child = xml_child(element, NULL), *next; child; child = next) {
 		next = xml_next(child, NULL);
-		if (xml_named(child, "attributes")) {
-			xmlUnlinkNode(child);
-			xmlFreeNode(child);
-		} else {
+		if (xml_named(child, "attributes"))
+			xml_remove(child);
+		else
 			reduce_element(child);
-		}
 	}
 }
 

@@ -20,11 +20,6 @@ const char *cluster_shutdown_reboots(const struct cluster_state *cluster)
 	return NULL;
 }
 
-bool cluster_is_shutting_down(const struct cluster_state *cluster)
-{
-	return cluster_shutdown_reboots(cluster) != NULL;
-}
-
 /* The nodes on which a DRBD resource is up, by the state of their replicas. */
 struct replicas {
 	node_set up, usable, good_disk, not_outdated, unverified, suspended;

@@ -18,8 +18,6 @@
  */
 #define SHUTDOWN_STATE "shutdown"
 
-bool cluster_is_shutting_down(const struct cluster_state *cluster);
-
 /* The nodes that the unfinished shutdown reboots, "c,d" or ""; NULL if there is no shutdown. */
 const char *cluster_shutdown_reboots(const struct cluster_state *cluster);
 

@@ -24,14 +24,6 @@ static const struct {
 	[OPERATION_UNKNOWN] = { "unknown", "unfinished", "is under way or was interrupted" },
 };
 
-/* Escapes a text for a terminal. */
-static const char *plain(const char *text)
-{
-	size_t size = 4 * strlen(text) + 1;
-
-	return plain_format(arena_alloc(size), size, text);
-}
-
 static const char *format_begin(long long begun)
 {
 	return problem_time((time_t)begun, arena_alloc(PROBLEM_TIME_MAX));
@@ -52,8 +44,7 @@ static struct activity *list_activities(const struct cluster_query *query)
 static const char *dismiss_command(const struct activity *one)
 {
 	return arena_printf("crm_attribute --delete --name %s",
-		plain(arena_own(
-			shell_quote(arena_printf(OPERATION_PROPERTY "%s", one->record.key)))));
+		plain_text(shell_word(arena_printf(OPERATION_PROPERTY "%s", one->record.key))));
 }
 
 static bool is_down(const struct cluster_state *cluster, const char *host)
@@ -77,7 +68,7 @@ static const char *describe_place(const struct cluster_query *query, const struc
 	else if (one->kind == ACTIVITY_RESTORE && is_down(&query->cluster, one->owner))
 		host = arena_printf("a host of %s that is up and has the backup, in %s",
 			one->subject, one->record.directory);
-	return arena_printf("run this on %s%s", plain(host),
+	return arena_printf("run this on %s%s", plain_text(host),
 		one->record.is_masked ? ", with the original values for the words in capitals"
 				      : "");
 }
@@ -104,11 +95,11 @@ static void report_operation(struct finder *finder, const struct activity *one)
 		arena_printf("%sIf it was dealt with by hand, run %s instead. To finish it, %s.",
 			find_warning(one), dismiss_command(one),
 			describe_place(finder->query, one)),
-		plain(one->finish));
+		plain_text(one->finish));
 	report_problem(finder, PROBLEM_UNFINISHED,
-		(struct problem_subject){ .about = plain(one->subject) },
+		(struct problem_subject){ .about = plain_text(one->subject) },
 		"relevo %s has not finished: it began on %s at %s, and no longer reports that it runs",
-		plain(one->name), plain(one->owner), format_begin(one->record.time));
+		plain_text(one->name), plain_text(one->owner), format_begin(one->record.time));
 }
 
 static bool has_unrecorded_join(const struct cluster_query *query)
@@ -171,21 +162,21 @@ void find_unfinished_operations(struct finder *finder)
 
 static void show_operation(const struct cluster_query *query, const struct activity *one, FILE *to)
 {
-	const char *subject = plain(one->subject), *name = plain(one->name);
+	const char *subject = plain_text(one->subject), *name = plain_text(one->name);
 
 	if (one->state == OPERATION_RUNNING) {
 		fprintf(to, "(%s: relevo %s has been running on %s since %s.)\n", subject, name,
-			plain(one->owner), format_begin(one->record.time));
+			plain_text(one->owner), format_begin(one->record.time));
 	} else if (one->state == OPERATION_UNKNOWN) {
 		fprintf(to,
 			"(%s: relevo %s began on %s at %s. Whether it still runs is unknown, because pacemaker-attrd did not answer.)\n",
-			subject, name, plain(one->owner), format_begin(one->record.time));
+			subject, name, plain_text(one->owner), format_begin(one->record.time));
 	} else if (*one->finish) {
 		fprintf(to, "%sTo finish relevo %s, %s:\n    %s\n", find_warning(one), name,
-			describe_place(query, one), plain(one->finish));
+			describe_place(query, one), plain_text(one->finish));
 		if (*one->cancel)
 			fprintf(to, "  To cancel it, and delete %s: %s\n", subject,
-				plain(one->cancel));
+				plain_text(one->cancel));
 		fprintf(to, "  If you have dealt with it by hand: %s\n", dismiss_command(one));
 	} else {
 		fprintf(to, "To dismiss the record that this release cannot read: %s\n",
@@ -209,13 +200,14 @@ static json_t *activity_json(const struct activity *one, const char *state, cons
 	bool is_record = one->kind <= ACTIVITY_OPERATION, has_owner = is_record || one->has_marker;
 
 	return json_pack("{s:s, s:s?, s:s, s:s?, s:o?, s:s*, s:s*, s:s, s:o*, s:s?, s:s*}", "kind",
-		plain(one->name), "name", is_record || *one->subject ? plain(one->subject) : NULL,
-		"state", state, "node", has_owner ? plain(one->owner) : NULL, "begun",
+		plain_text(one->name), "name",
+		is_record || *one->subject ? plain_text(one->subject) : NULL, "state", state,
+		"node", has_owner ? plain_text(one->owner) : NULL, "begun",
 		has_owner ? json_integer(is_record ? one->record.time : one->marker.begun) : NULL,
-		"directory", is_record ? plain(one->record.directory) : NULL, "text", text,
-		"finish_command", plain(one->finish), "masked",
+		"directory", is_record ? plain_text(one->record.directory) : NULL, "text", text,
+		"finish_command", plain_text(one->finish), "masked",
 		is_record ? json_boolean(one->record.is_masked) : NULL, "cancel_command",
-		*one->cancel ? plain(one->cancel) : NULL, "dismiss_command",
+		*one->cancel ? plain_text(one->cancel) : NULL, "dismiss_command",
 		is_record ? dismiss_command(one) : NULL);
 }
 
@@ -351,9 +343,9 @@ void status_print_relocations(const struct cluster_state *cluster, long long now
 	for (int i = 0; i < entries.count; i++) {
 		const struct activity *one = &entries.each[i].shown;
 
-		fprintf(to, "(%s. To finish it%s, run: %s%s%s)\n", plain(entries.each[i].text),
+		fprintf(to, "(%s. To finish it%s, run: %s%s%s)\n", plain_text(entries.each[i].text),
 			one->state == OPERATION_RUNNING ? " after an interruption" : "",
-			plain(one->finish), *one->cancel ? "; to cancel it, run: " : "",
-			plain(one->cancel));
+			plain_text(one->finish), *one->cancel ? "; to cancel it, run: " : "",
+			plain_text(one->cancel));
 	}
 }

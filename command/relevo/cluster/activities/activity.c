@@ -33,11 +33,6 @@ static bool has_prefix(const char *text, const char *prefix)
 	return strncmp(text, prefix, strlen(prefix)) == 0;
 }
 
-static const char *quote(const char *word)
-{
-	return arena_own(shell_quote(word));
-}
-
 /* relevo remove also takes the name of a VM's file, and records that name. */
 static const char *find_resource(const xmlNode *cib, const struct operation_record *record)
 {
@@ -73,11 +68,11 @@ static void add_record(
 		strcmp(names[activity->kind], activity->name) != 0)
 		activity->kind++;
 	for (int i = 0; i < record->command.count; i++)
-		activity->finish =
-			arena_printf("%s %s", activity->finish, quote(record->command.word[i]));
+		activity->finish = arena_printf(
+			"%s %s", activity->finish, shell_word(record->command.word[i]));
 	if (*record->cancel)
-		activity->cancel =
-			arena_printf("relevo %s %s", quote(record->cancel), quote(record->subject));
+		activity->cancel = arena_printf(
+			"relevo %s %s", shell_word(record->cancel), shell_word(record->subject));
 }
 
 /* The second expression of the ban's rule. */
@@ -86,11 +81,6 @@ static const xmlNode *find_holder(const xmlNode *location)
 	const xmlNode *first = xml_child(xml_child(location, "rule"), "expression");
 
 	return first ? xml_next(first, "expression") : NULL;
-}
-
-const char *hold_ban_host(const xmlNode *location)
-{
-	return xml_get(find_holder(location), "value");
 }
 
 static void add_bans(struct activity **list, const xmlNode *cib)
@@ -113,7 +103,7 @@ static void add_bans(struct activity **list, const xmlNode *cib)
 		activity->subject = activity->resource =
 			xml_get(ban, "id") + strlen(CONSTRAINT_RESTORE);
 		activity->constraint = xml_get(find_holder(ban), "id");
-		activity->owner = hold_ban_host(ban);
+		activity->owner = xml_get(find_holder(ban), "value");
 	}
 }
 
@@ -124,12 +114,12 @@ static void describe_relocation(struct activity *activity)
 	switch (activity->marker.kind) {
 	case RELOCATION_DRAIN:
 		activity->description = arena_printf("the drain of %s", name);
-		activity->finish = arena_printf("relevo drain %s", quote(name));
+		activity->finish = arena_printf("relevo drain %s", shell_word(name));
 		activity->cancel = arena_printf("%s --end", activity->finish);
 		break;
 	case RELOCATION_FAILBACK:
 		activity->description = arena_printf("the failback to %s", name);
-		activity->finish = arena_printf("relevo drain %s --end", quote(name));
+		activity->finish = arena_printf("relevo drain %s --end", shell_word(name));
 		break;
 	case RELOCATION_DRILL:
 		activity->description =
@@ -143,8 +133,8 @@ static void describe_relocation(struct activity *activity)
 			break;
 		activity->description = arena_printf(
 			"the move of %s to %s", name, *detail ? detail : "its preferred node");
-		activity->finish = arena_printf(
-			"relevo move %s %s", quote(name), *detail ? quote(detail) : "--home");
+		activity->finish = arena_printf("relevo move %s %s", shell_word(name),
+			*detail ? shell_word(detail) : "--home");
 		break;
 	}
 }

@@ -24,7 +24,6 @@ enum activity_kind {
 	ACTIVITY_RELOCATION, /* a move, a drill or a failback whose constraints have not expired */
 	ACTIVITY_DRAIN,      /* it has a marker until all services have left */
 	ACTIVITY_UPGRADE,    /* one for each node that a rolling upgrade has not finished */
-	ACTIVITY_KINDS,
 };
 
 /* A resource that a drain has taken off a node. */
@@ -85,8 +84,5 @@ const struct activity *activities_expired(const xmlNode *cib, long long now);
 
 /* True for a restore or a rollback. */
 bool activity_overwrites_disks(const struct activity *activity);
-
-/* Pure: the host of the command that has written a hold; "" for that of an earlier release. */
-const char *hold_ban_host(const xmlNode *location);
 
 #endif

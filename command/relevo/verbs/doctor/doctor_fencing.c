@@ -285,10 +285,7 @@ static bool is_orphan(const xmlNode *cib, const xmlNode *level)
 {
 	const char *target = xml_get(level, "target");
 
-	cib_each_node (node, cib)
-		if (strcasecmp(xml_get(node, "uname"), target) == 0)
-			return false;
-	return *target && !cib_find_primitive(cib, target);
+	return *target && !cib_node_by_name(cib, target) && !cib_find_primitive(cib, target);
 }
 
 /* True if check_fence_device() names the level. */

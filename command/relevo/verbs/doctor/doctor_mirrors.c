@@ -34,8 +34,8 @@ void add_mirrors_of_disks(
 	for (doctor_each_disk(disk, guest)) {
 		const char *name = mirror_of_disk(doctor, disk);
 
-		if (name && !words_contain(names, name))
-			words_add(names, name);
+		if (name)
+			words_add_once(names, name);
 	}
 }
 

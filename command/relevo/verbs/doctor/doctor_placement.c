@@ -112,8 +112,7 @@ void check_replica_sites(struct doctor *doctor)
 
 static void collect_name(const char *name, void *names)
 {
-	if (!words_contain(names, name))
-		words_add(names, name);
+	words_add_once(names, name);
 }
 
 static void find_missing_capacity(struct doctor *doctor, const xmlNode *node, const char *attribute)
