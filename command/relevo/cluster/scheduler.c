@@ -27,15 +27,12 @@
 
 /* One run of crm_simulate. */
 struct run {
-	char **argv;
-	int argc;
+	struct words argv;
 	struct run_file {
-		char option[64]; /* that names it to crm_simulate */
-		int fd;          /* -1: none */
-	} cib, saved;            /* in memory: the scheduler's copy of the CIB, and the graph */
+		const char *path; /* by which crm_simulate opens it */
+		int fd;           /* -1: none */
+	} cib, saved;             /* in memory: the scheduler's copy of the CIB, and the graph */
 };
-
-static const char *const program[] = { "crm_simulate", NULL };
 
 enum simulation_depth {
 	SIMULATE_STATUS,  /* the present state */
@@ -43,22 +40,10 @@ enum simulation_depth {
 	SIMULATE_OUTCOME, /* and the state after them, which takes as long again */
 };
 
-/* Appends a copy of the argument. This moves run->argv. */
-static void add_argument(struct run *run, const char *argument)
+static struct cluster_call finish_call(struct run *run, const char *cib)
 {
-	char **argv = reallocarray(run->argv, (size_t)run->argc + 2, sizeof(*argv));
-	char *copy = strdup(argument);
-
-	if (!argv || !copy)
-		abort();
-	argv[run->argc++] = copy;
-	argv[run->argc] = NULL;
-	run->argv = argv;
-}
-
-static struct cluster_call finish_call(const struct run *run, const char *cib)
-{
-	return (struct cluster_call){ .argv = (const char *const *)run->argv, .input = cib };
+	words_add(&run->argv, NULL);
+	return (struct cluster_call){ .argv = run->argv.word, .input = cib };
 }
 
 /* Has crm_simulate write to a file in memory, which disappears with both processes. */
@@ -67,16 +52,14 @@ static void add_file(struct run *run, const char *option, struct run_file *ret)
 	ret->fd = memfd_create("relevo", MFD_CLOEXEC);
 	if (ret->fd < 0)
 		return;
-	snprintf(ret->option, sizeof(ret->option), "%s/proc/%d/fd/%d", option, (int)getpid(),
-		ret->fd);
-	add_argument(run, ret->option);
+	ret->path = arena_printf("/proc/%d/fd/%d", (int)getpid(), ret->fd);
+	words_add(&run->argv, arena_printf("%s%s", option, ret->path));
 }
 
 /* NULL if crm_simulate has written nothing. */
 static char *read_file(const struct run_file *file, size_t *ret_size)
 {
-	char *text =
-		file->fd < 0 ? NULL : file_text(strchr(file->option, '/'), OUTPUT_MAX, ret_size);
+	char *text = file->fd < 0 ? NULL : file_text(file->path, OUTPUT_MAX, ret_size);
 
 	if (text && *ret_size)
 		return text;
@@ -89,23 +72,14 @@ static char *read_file(const struct run_file *file, size_t *ret_size)
 static void begin_call(struct run *run, const char *cib, enum simulation_depth depth)
 {
 	run->saved.fd = -1;
-	add_argument(run, program[0]);
-	add_argument(run, cib ? "--xml-pipe" : "--live-check");
-	add_argument(run, "--output-as=xml");
+	words_add(&run->argv, "crm_simulate");
+	words_add(&run->argv, cib ? "--xml-pipe" : "--live-check");
+	words_add(&run->argv, "--output-as=xml");
 	/* Otherwise it creates a file in Pacemaker's directory, and leaves it there if it is
 	 * killed. */
 	add_file(run, SAVE "output=", &run->cib);
 	if (depth != SIMULATE_STATUS)
-		add_argument(run, depth == SIMULATE_ACTIONS ? "--run" : "--simulate");
-}
-
-static void add_failure(struct run *run, const char *node)
-{
-	auto_free char *option = NULL;
-
-	if (asprintf(&option, "--node-fail=%s", node) < 0)
-		abort();
-	add_argument(run, option);
+		words_add(&run->argv, depth == SIMULATE_ACTIONS ? "--run" : "--simulate");
 }
 
 /*
@@ -130,9 +104,6 @@ static void remove_old_copies(void)
 
 static void run_free(struct run *run)
 {
-	for (int i = 0; i < run->argc; i++)
-		free(run->argv[i]);
-	free(run->argv);
 	if (run->cib.fd >= 0)
 		close(run->cib.fd);
 	if (run->saved.fd >= 0)
@@ -149,7 +120,6 @@ struct cluster_call scheduler_read_state(const char *text, const struct deadline
 	call = finish_call(&run, text);
 	cluster_call_all(&call, 1, deadline);
 	run_free(&run);
-	call.argv = program;
 	return call;
 }
 
@@ -158,11 +128,12 @@ static struct cluster_call prepare_forecast(
 {
 	begin_call(run, text, SIMULATE_ACTIONS);
 	if (!failure->quorate)
-		add_argument(run, "--quorum=0");
+		words_add(&run->argv, "--quorum=0");
 	add_file(run, SAVE "graph=", &run->saved);
 	cib_each_node (node, cib)
 		if (forecast_fails(node, failure->site, failure->host))
-			add_failure(run, xml_get(node, "uname"));
+			words_add(
+				&run->argv, arena_printf("--node-fail=%s", xml_get(node, "uname")));
 	return finish_call(run, text);
 }
 
@@ -257,7 +228,7 @@ static int simulate_once(xmlDoc *cib, const char *failing, enum simulation_depth
 		xmlDocDumpMemory(cib, &input, &(int){ 0 });
 	begin_call(&run, (const char *)input, depth);
 	if (failing)
-		add_failure(&run, failing);
+		words_add(&run.argv, arena_printf("--node-fail=%s", failing));
 	call = finish_call(&run, (const char *)input);
 	cluster_call_all(&call, 1, deadline);
 	xmlFree(input);
