@@ -5,12 +5,15 @@
 #include <string.h>
 
 #include "base/cleanup.h"
+#include "command/relevo/cli/session_scope.h"
 #include "command/relevo/cluster/activities/operation_state.h"
 #include "input.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	auto_free char *value = strndup((const char *)data, size), *written = NULL;
+	session_round();
+	auto_free char *value = strndup((const char *)data, size);
+	const char *written;
 	struct operation_record record, again;
 
 	if (!value)
@@ -21,7 +24,5 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	written = operation_record_format(&record);
 	MUST(operation_record_parse(written, &again));
 	MUST(again.command.count == record.command.count && strcmp(again.host, record.host) == 0);
-	operation_record_free(&again);
-	operation_record_free(&record);
 	return 0;
 }

@@ -31,7 +31,7 @@ static bool are_equal(const struct words *one, const struct words *other)
 static bool survives(unsigned seed)
 {
 	struct operation_record record = { .time = seed, .is_masked = seed % 2 }, read;
-	auto_free char *text = NULL;
+	const char *text;
 	bool is_good;
 
 	record.host = random_text(&seed, 1);
@@ -52,17 +52,14 @@ static bool survives(unsigned seed)
 		  are_equal(&read.notes, &record.notes);
 	for (const char *at = text; *at; at++)
 		is_good = is_good && *at >= ' ' && *at <= '~' && !strchr("\"'<>&\\", *at);
-	operation_record_free(&read);
 	return is_good;
 }
 
 static bool is_known(const char *value)
 {
 	struct operation_record record;
-	bool result = operation_record_parse(value, &record);
 
-	operation_record_free(&record);
-	return result;
+	return operation_record_parse(value, &record);
 }
 
 int main(void)

@@ -435,7 +435,6 @@ void cluster_query_free(struct cluster_query *query)
 	free(query->fencings);
 	free(query->backend_reports);
 	free(query->process_groups);
-	operations_free(&query->operations);
 	free(query->ring);
 	*query = (struct cluster_query){ 0 };
 }

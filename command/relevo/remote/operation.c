@@ -64,9 +64,7 @@ static void read_earlier_record(struct operation *operation, const xmlNode *cib)
 		return;
 	operation->is_repeated =
 		command->count && strcmp(record.command.word[0], command->word[0]) == 0;
-	for (int i = 0; i < record.notes.count; i++)
-		words_add(&operation->earlier_notes, arena_printf("%s", record.notes.word[i]));
-	operation_record_free(&record);
+	operation->earlier_notes = record.notes;
 }
 
 struct operation *operation_new(
@@ -153,7 +151,7 @@ static struct lease *stop_renewing(struct operation *operation)
 	return lease;
 }
 
-static char *format_record(const struct operation *operation, const char *self)
+static const char *format_record(const struct operation *operation, const char *self)
 {
 	auto_free char *directory = getcwd(NULL, 0);
 	const struct words *typed = operation->command ? operation->command : repeat_command();
@@ -178,7 +176,7 @@ static char *format_record(const struct operation *operation, const char *self)
 /* The lease comes first, so that a running command is never taken for an interrupted one. */
 void operation_record(struct operation *operation, const char *self)
 {
-	auto_free char *value = operation->is_recorded ? NULL : format_record(operation, self);
+	const char *value = operation->is_recorded ? NULL : format_record(operation, self);
 	const char *const argv[] = { "crm_attribute", "--type", "crm_config", "--set-name",
 		property_name(operation), "--name", property_name(operation), "--update", value,
 		NULL };

@@ -229,9 +229,6 @@ struct activity *activities_read(const xmlNode *cib)
 	struct operations operations;
 
 	operations_read(&operations, cib);
-	arena_own(operations.each);
-	for (int i = 0; i < operations.count; i++)
-		arena_own(operations.each[i].storage);
 	return activities_list(cib, &operations, time(NULL));
 }
 

@@ -34,14 +34,11 @@ static void put_field(FILE *to, const char *name, const char *value)
 			fprintf(to, "%%%02X", *at);
 }
 
-char *operation_record_format(const struct operation_record *record)
+const char *operation_record_format(const struct operation_record *record)
 {
-	char *text = NULL;
-	size_t size;
-	FILE *to = open_memstream(&text, &size);
+	struct arena_text text;
+	FILE *to = arena_text_open(&text);
 
-	if (!to)
-		abort();
 	fprintf(to, VERSION "time=%lld", record->time);
 	put_field(to, "host", record->host);
 	put_field(to, "directory", record->directory);
@@ -54,9 +51,7 @@ char *operation_record_format(const struct operation_record *record)
 		put_field(to, "cancel", record->cancel);
 	for (int i = 0; i < record->notes.count; i++)
 		put_field(to, "note", record->notes.word[i]);
-	if (fclose(to) != 0)
-		abort();
-	return text;
+	return arena_text_close(&text);
 }
 
 /* Decodes in place. False for an incomplete escape, or one that would end the text. */
@@ -90,26 +85,19 @@ static void set_field(struct operation_record *record, const char *name, const c
 	else if (strcmp(name, "subject") == 0)
 		record->subject = value;
 	else if (strcmp(name, "word") == 0)
-		record->command.word[record->command.count++] = value;
+		words_add(&record->command, value);
 	else if (strcmp(name, "masked") == 0)
 		record->is_masked = true;
 	else if (strcmp(name, "cancel") == 0)
 		record->cancel = value;
 	else if (strcmp(name, "note") == 0)
-		record->notes.word[record->notes.count++] = value;
+		words_add(&record->notes, value);
 }
 
 static bool parse_fields(const char *fields, struct operation_record *record)
 {
-	size_t most = strlen(fields) / strlen("word=") + 1;
-	const char **words = calloc(1, 2 * most * sizeof(*words) + strlen(fields) + 1);
-	char *rest, *value;
+	char *rest = (char *)arena_printf("%s", fields), *value;
 
-	if (!words)
-		abort();
-	record->storage = record->command.word = words;
-	record->notes.word = words + most;
-	rest = memcpy(words + 2 * most, fields, strlen(fields) + 1);
 	while ((value = strsep(&rest, " "))) {
 		const char *name = strsep(&value, "=");
 
@@ -130,14 +118,8 @@ bool operation_record_parse(const char *value, struct operation_record *ret)
 	if (strncmp(value, VERSION, strlen(VERSION)) == 0 &&
 		parse_fields(value + strlen(VERSION), ret))
 		return true;
-	operation_record_free(ret);
 	*ret = empty;
 	return false;
-}
-
-void operation_record_free(struct operation_record *record)
-{
-	free(record->storage);
 }
 
 int operation_lease_holder(const char *lease, long long now)
@@ -155,39 +137,29 @@ int operation_lease_holder(const char *lease, long long now)
 	return pid > 0 && pid <= INT_MAX ? (int)pid : 0;
 }
 
-static char *prefix_key(const char *prefix, const char *key)
+const char *operation_lease_query(
+	const char *key, const char *node, const struct deadline *deadline)
 {
-	char *name;
-
-	if (asprintf(&name, "%s%s", prefix, key) < 0)
-		abort();
-	return name;
-}
-
-char *operation_lease_query(const char *key, const char *node, const struct deadline *deadline)
-{
-	auto_free char *name = prefix_key(OPERATION_LEASE, key);
+	const char *name = arena_printf(OPERATION_LEASE "%s", key);
 	const char *const argv[] = { "attrd_updater", "--query", "--name", name, "--node", node,
 		NULL };
 	struct cluster_call call = { .argv = argv };
 	const char *value;
-	char *lease = NULL;
 
 	cluster_call_all(&call, 1, deadline);
-	value = call.text ? strstr(call.text, " value=\"") : NULL;
+	value = arena_own(call.text) ? strstr(call.text, " value=\"") : NULL;
 	value = value ? value + strlen(" value=\"") : "";
 	if (!call.error && (call.status == 0 || call.status == NO_SUCH_PROPERTY ||
 				   call.status == NO_SUCH_ATTRIBUTE))
-		lease = strndup(value, strcspn(value, "\""));
-	free(call.text);
-	return lease;
+		return arena_printf("%.*s", (int)strcspn(value, "\""), value);
+	return NULL;
 }
 
 /* On the command's own host, a killed command is noticed before its lease has expired. */
 static enum operation_state find_state(
 	const struct operation_record *record, const xmlNode *cib, const struct deadline *deadline)
 {
-	auto_free char *lease = operation_lease_query(record->key, record->host, deadline);
+	const char *lease = operation_lease_query(record->key, record->host, deadline);
 	int pid = lease ? operation_lease_holder(lease, time(NULL)) : 0;
 
 	if (!lease && !cib_node_is_down(history_node(cib, record->host)))
@@ -202,7 +174,7 @@ static enum operation_state find_state(
 /* True if the command has finished since the CIB was read. */
 static bool is_deleted(const struct operation_record *record, const struct deadline *deadline)
 {
-	auto_free char *name = prefix_key(OPERATION_PROPERTY, record->key);
+	const char *name = arena_printf(OPERATION_PROPERTY "%s", record->key);
 	const char *const argv[] = { "crm_attribute", "--type", "crm_config", "--query", "--name",
 		name, NULL };
 	struct cluster_call call = { .argv = argv };
@@ -221,16 +193,10 @@ static void add_record(
 	record.key = xml_get(property, "name") + strlen(OPERATION_PROPERTY);
 	if (is_known && !cluster_from_file()) {
 		record.state = find_state(&record, xmlDocGetRootElement(property->doc), deadline);
-		if (record.state != OPERATION_RUNNING && is_deleted(&record, deadline)) {
-			operation_record_free(&record);
+		if (record.state != OPERATION_RUNNING && is_deleted(&record, deadline))
 			return;
-		}
 	}
-	operations->each =
-		reallocarray(operations->each, (size_t)operations->count + 1, sizeof(record));
-	if (!operations->each)
-		abort();
-	operations->each[operations->count++] = record;
+	arena_append(operations->each, operations->count, record);
 }
 
 void operations_read(struct operations *ret, const xmlNode *cib)
@@ -243,14 +209,6 @@ void operations_read(struct operations *ret, const xmlNode *cib)
 			if (strncmp(xml_get(property, "name"), OPERATION_PROPERTY,
 				    strlen(OPERATION_PROPERTY)) == 0)
 				add_record(ret, property, &deadline);
-}
-
-void operations_free(struct operations *operations)
-{
-	for (int i = 0; i < operations->count; i++)
-		operation_record_free(&operations->each[i]);
-	free(operations->each);
-	*operations = (struct operations){ 0 };
 }
 
 bool corosync_conf_is_unfinished(const char *conf)

@@ -33,7 +33,6 @@ struct operation_record {
 
 	const char *key;            /* set by operations_read() */
 	enum operation_state state; /* the same */
-	void *storage;              /* one block for the two lists and all strings */
 };
 
 struct operations {
@@ -41,22 +40,21 @@ struct operations {
 	int count;
 };
 
-/* Pure: the value of the property, for free(). It is printable ASCII without quotes. */
-char *operation_record_format(const struct operation_record *record);
+/* Pure: the value of the property, in the arena. It is printable ASCII without quotes. */
+const char *operation_record_format(const struct operation_record *record);
 
-/* Pure: the reverse, for operation_record_free(). False if the format is unknown. */
+/* Pure: the reverse, in the arena. False if the format is unknown. */
 bool operation_record_parse(const char *value, struct operation_record *ret);
-void operation_record_free(struct operation_record *record);
 
 /* Pure: the process that holds a lease at this time, or 0 if the lease is not valid. */
 int operation_lease_holder(const char *lease, long long now);
 
-/* Queries a node's lease, for free(). "" if there is none, NULL if the query has failed. */
-char *operation_lease_query(const char *key, const char *node, const struct deadline *deadline);
+/* Queries a node's lease, in the arena. "" if there is none, NULL if the query has failed. */
+const char *operation_lease_query(
+	const char *key, const char *node, const struct deadline *deadline);
 
-/* Reads the records in the CIB, and queries their leases. The result is for operations_free(). */
+/* Reads the records in the CIB, and queries their leases. The result is in the arena. */
 void operations_read(struct operations *ret, const xmlNode *cib);
-void operations_free(struct operations *operations);
 
 /*
  * Pure: true if relevo join has not finished with this corosync.conf, which may be NULL. The file

@@ -184,9 +184,8 @@ enum operation_state relocation_owner_state(
 enum operation_state relocation_lease_state(const struct relocation_marker *marker, long long now)
 {
 	struct deadline deadline = deadline_in(cli_options.timeout / TIMEOUT_DIVISOR);
-	auto_free char *lease = NULL;
 	struct process process;
-	const char *pid;
+	const char *lease, *pid;
 
 	if (cluster_from_file() || process_parse(marker->process, &process) < 0)
 		return OPERATION_UNKNOWN;
