@@ -3,6 +3,7 @@
 #include "command/relevo/cluster/forecast.h"
 #include "base/cleanup.h"
 #include "base/xml.h"
+#include "command/relevo/cli/session_scope.h"
 #include "command/relevo/cluster/cluster_state.h"
 #include "input.h"
 
@@ -23,6 +24,7 @@ static const xmlNode *root(xmlDoc *document)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
+	session_round();
 	const char *text = (const char *)data, *end = text + size;
 	xmlDoc *cib = next(&text, end), *status = next(&text, end), *graph = next(&text, end);
 	struct cluster_state picture;

@@ -225,20 +225,20 @@ static struct assessment assess(const xmlNode *cib, const char *hosts)
 	struct assessment result = { .left = MEMORY_UNLIMITED };
 	session_within(SCHEDULER_MS);
 	xmlDoc *model = make_model(cib), *reply = NULL, *settled = NULL;
-	struct cluster_state *cluster = calloc(1, sizeof(*cluster));
+	struct cluster_state cluster;
 
-	if (cluster && scheduler_settle(model, &reply, &settled)) {
+	if (scheduler_settle(model, &reply, &settled)) {
 		xml_freeze(reply);
 		xml_freeze(settled);
 		result.moves_vm = next_move(cib, reply, NULL);
-		if (cluster_state_read(cluster, xmlDocGetRootElement(settled),
+		if (cluster_state_read(&cluster, xmlDocGetRootElement(settled),
 			    scheduler_final_status(reply), "") == 0) {
-			find_unplaced(cluster, scheduler_status(reply), &result);
-			result.is_known = try_failures(cluster, hosts, session_deadline(), &result);
+			find_unplaced(&cluster, scheduler_status(reply), &result);
+			result.is_known =
+				try_failures(&cluster, hosts, session_deadline(), &result);
 		}
-		cluster_state_free(cluster);
+		cluster_state_free(&cluster);
 	}
-	free(cluster);
 	xml_free_frozen(settled);
 	xml_free_frozen(reply);
 	xmlFreeDoc(model);

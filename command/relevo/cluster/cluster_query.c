@@ -310,19 +310,18 @@ static void mark_starting_nodes(struct cluster_query *query)
 #define DEFINITIONS_MS 5000
 
 /* The deadline is a new one, because a program that hangs may have used up that of the query. */
-static int find_local_firmware(struct cluster_state *cluster)
+static void find_local_firmware(struct cluster_state *cluster)
 {
-	auto_free const xmlNode **resources =
-		calloc((size_t)cluster->services + 1, sizeof(const xmlNode *));
+	const xmlNode **resources =
+		arena_alloc((size_t)cluster->services * sizeof(const xmlNode *));
 	struct deadline deadline = deadline_in(DEFINITIONS_MS);
-	auto_free unsigned char *found = NULL;
+	const unsigned char *found;
 
-	for (int i = 0; resources && i < cluster->services; i++)
+	for (int i = 0; i < cluster->services; i++)
 		resources[i] = cluster->service[i].resource;
-	found = resources ? local_firmware_find(resources, cluster->services, &deadline) : NULL;
-	for (int i = 0; found && i < cluster->services; i++)
+	found = local_firmware_find(resources, cluster->services, &deadline);
+	for (int i = 0; i < cluster->services; i++)
 		cluster->service[i].firmware = found[i];
-	return found ? 0 : -ENOMEM;
 }
 
 static bool is_balancer(const xmlNode *primitive)
@@ -368,10 +367,10 @@ static int run_query(struct cluster_query *ret, enum query_depth depth, char why
 	r = read_sources(ret, deadline, &text, why);
 	if (r == 0)
 		r = run_scheduler(ret, text, depth == QUERY_FORECASTS, deadline, why);
-	if (r == 0 && !cluster_from_file())
-		r = find_local_firmware(&ret->cluster);
 	if (r < 0)
 		return r;
+	if (!cluster_from_file())
+		find_local_firmware(&ret->cluster);
 	if (is_complete) {
 		operations_read(&ret->operations, ret->cluster.cib);
 		ret->backend_reports = private_attributes_query(
@@ -433,7 +432,6 @@ void cluster_query_free(struct cluster_query *query)
 		xml_free_frozen(query->documents[i]);
 	free(query->documents);
 	free(query->fencings);
-	free(query->backend_reports);
 	free(query->process_groups);
 	free(query->ring);
 	*query = (struct cluster_query){ 0 };

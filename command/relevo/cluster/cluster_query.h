@@ -23,7 +23,7 @@ struct cluster_query {
 	int document_count;
 	char *fencings;
 	/* What attrd_updater prints of the balancers' reports; NULL: it was not asked. */
-	char *backend_reports;
+	const char *backend_reports;
 	const char *health_rounds; /* the same of the health checks' heartbeats, in the arena */
 	/* Corosync's process groups, if fencing needs relevo-tiebreak; else, or without answer,
 	 * NULL. */

@@ -44,10 +44,7 @@ static void link_mirror(struct cluster_state *cluster, int service, int mirror)
 	for (int i = 0; i < one->mirrors; i++)
 		if (one->mirror[i] == mirror)
 			return;
-	one->mirror = reallocarray(one->mirror, (size_t)one->mirrors + 1, sizeof(*one->mirror));
-	if (!one->mirror)
-		abort();
-	one->mirror[one->mirrors++] = mirror;
+	arena_append(one->mirror, one->mirrors, mirror);
 	if (cluster->mirror[mirror].service != service)
 		cluster->service[cluster->mirror[mirror].service].is_below = true;
 }
@@ -78,21 +75,13 @@ int cluster_service_of(const struct cluster_state *cluster, const char *id)
 /* Links the services of a colocation to each mirror in it. */
 static void read_colocation(struct cluster_state *cluster, const xmlNode *constraint)
 {
-	auto_free int *found = NULL;
-	int count = 2;
+	int *found = NULL, count = 0;
 
+	arena_append(found, count, cluster_service_of(cluster, xml_get(constraint, "rsc")));
+	arena_append(found, count, cluster_service_of(cluster, xml_get(constraint, "with-rsc")));
 	xml_each (set, constraint, "resource_set")
 		xml_each (one, set, "resource_ref")
-			count++;
-	found = calloc((size_t)count, sizeof(*found));
-	if (!found)
-		abort();
-	count = 0;
-	found[count++] = cluster_service_of(cluster, xml_get(constraint, "rsc"));
-	found[count++] = cluster_service_of(cluster, xml_get(constraint, "with-rsc"));
-	xml_each (set, constraint, "resource_set")
-		xml_each (one, set, "resource_ref")
-			found[count++] = cluster_service_of(cluster, xml_get(one, "id"));
+			arena_append(found, count, cluster_service_of(cluster, xml_get(one, "id")));
 	for (int i = 0; i < count; i++) {
 		int mirror = found[i] < 0 ? -1 : cluster->service[found[i]].drbd;
 
@@ -207,14 +196,6 @@ static void find_tickets(struct cluster_state *cluster)
 			service->away = !here;
 		}
 	}
-}
-
-/* Adds the DRBD resources and tickets of the services. */
-static void read_drbd_resources(struct cluster_state *cluster)
-{
-	read_mirrors(cluster);
-	link_mirrors(cluster);
-	find_tickets(cluster);
 }
 
 /* Pacemaker's agents that only report on a node, and provide no service. */
@@ -588,17 +569,15 @@ static bool describe_service(
 	return true;
 }
 
-static int read_services(struct cluster_state *cluster)
+static void read_services(struct cluster_state *cluster)
 {
 	const xmlNode *resources = xml_child(xml_child(cluster->cib, "configuration"), "resources");
 	size_t count = 0;
 
 	xml_each (one, resources, NULL)
 		count++;
-	cluster->service = calloc(count + 1, sizeof(*cluster->service));
-	cluster->mirror = calloc(count + 1, sizeof(*cluster->mirror));
-	if (!cluster->service || !cluster->mirror)
-		return -ENOMEM;
+	cluster->service = arena_alloc(count * sizeof(*cluster->service));
+	cluster->mirror = arena_alloc(count * sizeof(*cluster->mirror));
 	cluster->services_by_name = key_table_new((int)count);
 	xml_each (one, resources, NULL) {
 		struct cluster_service *service = &cluster->service[cluster->services];
@@ -610,14 +589,11 @@ static int read_services(struct cluster_state *cluster)
 			if (node_set_has(service_nodes(service), i))
 				cluster->node[i].runs = true;
 	}
-	return 0;
 }
 
 int cluster_state_read(
 	struct cluster_state *ret, const xmlNode *cib, const xmlNode *status, const char *fencings)
 {
-	int r;
-
 	*ret = (struct cluster_state){
 		.cib = cib,
 		.status = status,
@@ -629,23 +605,15 @@ int cluster_state_read(
 	if (status_count_nodes(status) > CLUSTER_NODES_MAX)
 		return -E2BIG;
 	read_nodes(ret, fencings);
-	r = read_services(ret);
-	if (r < 0)
-		return r;
-	read_drbd_resources(ret);
+	read_services(ret);
+	read_mirrors(ret);
+	link_mirrors(ret);
+	find_tickets(ret);
 	return 0;
 }
 
 void cluster_state_free(struct cluster_state *cluster)
 {
-	for (int i = 0; cluster->service && i < cluster->services; i++)
-		free(cluster->service[i].mirror);
-	free(cluster->service);
-	free(cluster->mirror);
-	free(cluster->old_connections);
-	cluster->old_connections = NULL;
 	key_table_free(cluster->services_by_name);
 	cluster->services_by_name = NULL;
-	cluster->service = NULL;
-	cluster->mirror = NULL;
 }

@@ -75,15 +75,15 @@ struct cluster_state {
 	struct cluster_service *service;
 	struct cluster_drbd *mirror;
 	struct key_table *services_by_name;
-	long long oldest_operation; /* history_oldest() of all nodes */
-	char *old_connections;      /* set by cluster_query_run() */
+	long long oldest_operation;  /* history_oldest() of all nodes */
+	const char *old_connections; /* set by cluster_query_run() */
 	bool quorate, fencing;
 	bool has_history; /* the fencing history is available */
 };
 
 /*
  * Builds the state from a <cib> and a <cluster_status>, for cluster_state_free(). `fencings` is the
- * fencing history as stonith_admin prints it, or "". Returns 0 or -errno: -E2BIG for more than
+ * fencing history as stonith_admin prints it, or "". Returns 0, or -E2BIG for more than
  * CLUSTER_NODES_MAX nodes.
  */
 int cluster_state_read(

@@ -98,12 +98,12 @@ unsigned char *local_firmware_find(
 	const xmlNode *const resources[], int count, const struct deadline *deadline)
 {
 	static const char *const guards[] = { "local-firmware" };
-	unsigned char *found = calloc((size_t)count + 1, 1);
+	unsigned char *found = arena_alloc((size_t)count);
 	int error = 0;
 
 	request.resources = resources;
 	request.count = count;
-	if (!found || !mark_unknown(found))
+	if (!mark_unknown(found))
 		return found;
 	memset(found, 0, (size_t)count);
 	if (parallel_guarded(inspect_all, 1, found, (size_t)count, guards, &error, deadline) < 0 ||

@@ -15,7 +15,7 @@ enum local_firmware {
 
 /*
  * Reads this node's definitions of `count` resources, which may be of any kind. Returns an enum
- * local_firmware for each, in one byte. The caller frees the result, which is NULL without memory.
+ * local_firmware for each, in one byte. The result is in the arena.
  */
 unsigned char *local_firmware_find(
 	const xmlNode *const resources[], int count, const struct deadline *deadline);

@@ -13,7 +13,7 @@ static bool is_migrating_address(const xmlNode *primitive)
 	       cib_is_true(cib_meta(primitive, "allow-migrate"));
 }
 
-char *old_connections_query(const xmlNode *cib)
+const char *old_connections_query(const xmlNode *cib)
 {
 	return private_attributes_query(cib, CONNECTION_LEFT, is_migrating_address);
 }

@@ -6,10 +6,10 @@
 #include <libxml/tree.h>
 
 /*
- * Asks pacemaker-attrd for the agents' reports, and returns them for free(). A query that fails is
- * left out. NULL for a saved CIB.
+ * Asks pacemaker-attrd for the agents' reports, and returns them in the arena. A query that fails
+ * is left out. NULL for a saved CIB.
  */
-char *old_connections_query(const xmlNode *cib);
+const char *old_connections_query(const xmlNode *cib);
 
 /* Their number for one address and node, as connection_left() returns it. `reports` may be NULL. */
 long old_connections_count(

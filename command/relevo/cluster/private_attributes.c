@@ -8,34 +8,26 @@
 #define QUERY_MS 3000
 #define PEERS_MS 10000 /* a duplicate notification is better than a late one */
 
-char *private_attributes_query(
+const char *private_attributes_query(
 	const xmlNode *cib, const char *prefix, bool (*is_wanted)(const xmlNode *primitive))
 {
 	struct deadline deadline = deadline_in(QUERY_MS);
-	char *text = NULL, name[512];
-	const char *const argv[] = { "attrd_updater", "--query", "--all", "--name", name, NULL };
-	size_t size;
-	FILE *to;
+	const char *argv[] = { "attrd_updater", "--query", "--all", "--name", NULL, NULL };
+	struct words replies = { 0 };
 
 	if (cluster_from_file())
 		return NULL;
-	to = open_memstream(&text, &size);
-	if (!to)
-		abort();
 	cib_each_primitive (primitive, cib) {
 		struct cluster_call call = { .argv = argv };
 
 		if (!is_wanted(primitive))
 			continue;
-		snprintf(name, sizeof(name), "%s%s", prefix, xml_get(primitive, "id"));
+		argv[4] = arena_printf("%s%s", prefix, xml_get(primitive, "id"));
 		cluster_call_all(&call, 1, &deadline);
-		if (call.error == 0 && call.status == 0)
-			fputs(call.text, to);
-		free(call.text);
+		if (arena_own(call.text) && call.error == 0 && call.status == 0)
+			words_add(&replies, call.text);
 	}
-	if (fclose(to) != 0)
-		abort();
-	return text;
+	return words_join(&replies, "");
 }
 
 const char *private_attributes_find(

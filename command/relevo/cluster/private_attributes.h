@@ -9,10 +9,10 @@
 #include "cli/common.h"
 
 /*
- * Returns the values of all nodes for the wanted primitives, for free(). A query that fails is left
- * out. NULL for a saved CIB.
+ * Returns the values of all nodes for the wanted primitives, in the arena. A query that fails is
+ * left out. NULL for a saved CIB.
  */
-char *private_attributes_query(
+const char *private_attributes_query(
 	const xmlNode *cib, const char *prefix, bool (*is_wanted)(const xmlNode *primitive));
 
 /* One value in that text, which may be NULL. It ends at a double quote. NULL if there is none. */

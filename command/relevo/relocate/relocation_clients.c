@@ -65,7 +65,7 @@ int relocate_check_clients(struct relocation *relocation)
 static long count_old_connections(const struct relocation *relocation)
 {
 	const struct service_moves *services = &relocation->record->services;
-	char *reports;
+	const char *reports;
 	session_round();
 	xmlDoc *cib = session_cib();
 	long count = 0;
@@ -84,7 +84,6 @@ static long count_old_connections(const struct relocation *relocation)
 			count += open > 0 ? open : 0;
 		}
 	}
-	free(reports);
 	return count;
 }
 

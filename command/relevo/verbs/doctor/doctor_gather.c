@@ -85,7 +85,7 @@ static void gather_firmware(
 
 	for (int i = 0; i < facts->guests; i++)
 		resources[i] = cib_find_primitive(cib, facts->guest[i].resource);
-	found = arena_own(local_firmware_find(resources, facts->guests, deadline));
+	found = local_firmware_find(resources, facts->guests, deadline);
 	for (int i = 0; i < facts->guests; i++)
 		if (found && found[i] != LOCAL_FIRMWARE_UNKNOWN)
 			facts->guest[i].firmware = found[i];
@@ -631,5 +631,5 @@ void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *
 	gather_copies(ret, cib, monitor, deadline);
 	gather_ports(ret, cib, monitor, deadline);
 	gather_shared(ret, cib, deadline);
-	ret->old_connections = arena_own(old_connections_query(cib));
+	ret->old_connections = old_connections_query(cib);
 }
