@@ -38,7 +38,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 			.result = calloc((size_t)picture.services + 1, sizeof(struct forecast)),
 		};
 
-		MUST(forecast_make(&picture, &site) == 0);
+		forecast_make(&picture, &site);
 		free(site.result);
 	}
 	cluster_state_free(&picture);

@@ -101,7 +101,7 @@ static void predict(const char *cib, const char *after, bool quorate)
 
 	cluster_state_free(&picture);
 	same(cluster_state_read(&picture, root(cib), root(now), ""), 0, "a picture");
-	same(forecast_make(&picture, &site), 0, "a forecast");
+	forecast_make(&picture, &site);
 }
 
 static void ends(const char *reason, const char *what)

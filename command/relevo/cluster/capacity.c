@@ -154,7 +154,7 @@ static bool read_failure(const struct cluster_state *cluster, const struct simul
 	node_set lost = node_set_of(cluster_node_number(cluster, simulation->host));
 	const char *text = simulation->graph;
 	xmlDoc *graph = text ? xml_read_bare(text, strlen(text)) : NULL;
-	auto_free node_set *places =
+	const node_set *places =
 		graph ? forecast_places(cluster, xmlDocGetRootElement(graph), lost) : NULL;
 
 	xmlFreeDoc(graph);
@@ -200,10 +200,8 @@ static bool try_failures(const struct cluster_state *cluster, const char *hosts,
 		};
 	}
 	scheduler_simulate_draft(simulations, count, cluster->cib, deadline);
-	for (int i = 0; i < count; i++) {
+	for (int i = 0; i < count; i++)
 		is_answered = read_failure(cluster, &simulations[i], result) && is_answered;
-		free(simulations[i].graph);
-	}
 	return is_answered;
 }
 

@@ -30,16 +30,10 @@
 	3 /* this fraction of the time is reserved for the scheduler and the output */
 #define OPTIONAL_DIVISOR 3 /* optional sources get this fraction of the time */
 
-static xmlDoc *keep_document(struct cluster_query *query, xmlDoc *document)
+static xmlDoc *freeze(xmlDoc *document)
 {
-	if (!document)
-		return NULL;
-	xml_freeze(document);
-	query->documents =
-		reallocarray(query->documents, (size_t)query->document_count + 1, sizeof(xmlDoc *));
-	if (!query->documents)
-		abort();
-	query->documents[query->document_count++] = document;
+	if (document)
+		xml_freeze(document);
 	return document;
 }
 
@@ -101,7 +95,7 @@ static int read_sources(struct cluster_query *query, const struct deadline *dead
 		free(calls[2].text);
 		return r;
 	}
-	keep_document(query, cib);
+	query->cib_document = freeze(cib);
 	*ret_cib = calls[2].text;
 	return 0;
 }
@@ -148,7 +142,7 @@ static int choose_simulations(
 static void store_simulation(struct cluster_query *query, const struct simulation *simulation)
 {
 	const char *text = simulation->graph;
-	xmlDoc *graph = keep_document(query, text ? xml_read_bare(text, strlen(text)) : NULL);
+	xmlDoc *graph = text ? arena_own_xml(freeze(xml_read_bare(text, strlen(text)))) : NULL;
 	struct forecast_site *site =
 		simulation->host ? &query->host[query->hosts++] : &query->site[query->sites++];
 
@@ -168,19 +162,14 @@ static void simulate_failures(
 {
 	const xmlNode *cib = query->cluster.cib;
 	size_t most = 2 * (size_t)cib_count_nodes(cib) + 1; /* each host, and its site */
-	auto_free struct simulation *simulations = calloc(most, sizeof(*simulations));
-	int count;
+	struct simulation *simulations = arena_alloc(most * sizeof(*simulations));
+	int count = choose_simulations(query, cib, simulations);
 
-	query->site = calloc(most, sizeof(*query->site));
-	query->host = calloc(most, sizeof(*query->host));
-	if (!simulations || !query->site || !query->host)
-		abort();
-	count = choose_simulations(query, cib, simulations);
+	query->site = arena_alloc(most * sizeof(*query->site));
+	query->host = arena_alloc(most * sizeof(*query->host));
 	forecast_jobs_run(simulations, count, cib, text, cache);
-	for (int i = 0; i < count; i++) {
+	for (int i = 0; i < count; i++)
 		store_simulation(query, &simulations[i]);
-		free(simulations[i].graph);
-	}
 }
 
 /* Has the scheduler report the present state, unless the cache (or NULL) has that answer. */
@@ -202,7 +191,7 @@ static int ask_for_state(struct cluster_query *query, const char *text,
 			forecast_cache_add(cache, question, call.text);
 		free(call.text);
 	}
-	keep_document(query, reply);
+	query->reply = freeze(reply);
 	return r;
 }
 
@@ -210,7 +199,7 @@ static int ask_for_state(struct cluster_query *query, const char *text,
 static int run_scheduler(struct cluster_query *query, const char *text, bool forecasts,
 	const struct deadline *deadline, char why[REASON_MAX])
 {
-	const xmlNode *cib = xmlDocGetRootElement(query->documents[0]);
+	const xmlNode *cib = xmlDocGetRootElement(query->cib_document);
 	auto_free char *quick = scheduler_skip_validation(text, cib);
 	struct forecast_cache opened = { 0 }, *cache = forecasts ? &opened : NULL;
 	int r = -EIO;
@@ -224,9 +213,9 @@ static int run_scheduler(struct cluster_query *query, const char *text, bool for
 	else
 		text = quick;
 	if (r == 0)
-		r = status_check_size(scheduler_status(query->documents[1]), why);
+		r = status_check_size(scheduler_status(query->reply), why);
 	if (r == 0)
-		r = cluster_state_read(&query->cluster, cib, scheduler_status(query->documents[1]),
+		r = cluster_state_read(&query->cluster, cib, scheduler_status(query->reply),
 			query->fencings ? query->fencings : "");
 	if (r == 0 && cache)
 		simulate_failures(query, text, cache);
@@ -234,7 +223,7 @@ static int run_scheduler(struct cluster_query *query, const char *text, bool for
 	return r;
 }
 
-static int make_forecast(struct cluster_query *query, struct forecast_site *site,
+static void make_forecast(struct cluster_query *query, struct forecast_site *site,
 	const struct fencing_context *context)
 {
 	const struct cluster_state *cluster = &query->cluster;
@@ -247,17 +236,16 @@ static int make_forecast(struct cluster_query *query, struct forecast_site *site
 				fencing_time(
 					cluster->cib, xml_get(node, "uname"), failure, context));
 	}
-	site->result = calloc((size_t)cluster->services + 1, sizeof(*site->result));
-	return site->result ? forecast_make(cluster, site) : -ENOMEM;
+	site->result = arena_alloc((size_t)cluster->services * sizeof(*site->result));
+	forecast_make(cluster, site);
 }
 
 #define PILL_DISKS_MS 2000
 
-static int make_forecasts(struct cluster_query *query, bool reads_disks)
+static void make_forecasts(struct cluster_query *query, bool reads_disks)
 {
 	struct deadline deadline = deadline_in(PILL_DISKS_MS);
 	long watchdog_s = 0, pill_s = 0;
-	int r = 0;
 
 	if (!cluster_from_file()) {
 		query->corosync_conf = corosync_conf_load();
@@ -266,11 +254,10 @@ static int make_forecasts(struct cluster_query *query, bool reads_disks)
 	}
 	query->fencing = fencing_context_make(query->corosync_conf, watchdog_s, pill_s);
 	query->fencing.facts.members_only = true;
-	for (int i = 0; i < query->sites && r == 0; i++)
-		r = make_forecast(query, &query->site[i], &query->fencing);
-	for (int i = 0; i < query->hosts && r == 0; i++)
-		r = make_forecast(query, &query->host[i], &query->fencing);
-	return r;
+	for (int i = 0; i < query->sites; i++)
+		make_forecast(query, &query->site[i], &query->fencing);
+	for (int i = 0; i < query->hosts; i++)
+		make_forecast(query, &query->host[i], &query->fencing);
 }
 
 const struct forecast_site *cluster_query_forecast(
@@ -381,7 +368,7 @@ static int run_query(struct cluster_query *ret, enum query_depth depth, char why
 		cib_is_true(cib_property(ret->cluster.cib, HOST_HEALTH_PROPERTY)))
 		ret->health_rounds = peers_query(HEALTH_HEARTBEAT_ATTRIBUTE);
 	mark_starting_nodes(ret);
-	r = make_forecasts(ret, is_complete);
+	make_forecasts(ret, is_complete);
 	if (is_complete)
 		read_process_groups(ret);
 	return r;
@@ -405,32 +392,24 @@ int cluster_query_state(struct cluster_query *ret, char why[REASON_MAX])
 int cluster_query_with_status(
 	struct cluster_query *ret, const xmlNode *status, char why[REASON_MAX])
 {
-	xmlDoc *cib = NULL;
 	int r = status_check_size(status, why);
 
 	*ret = (struct cluster_query){ 0 };
 	if (r < 0)
 		return r;
-	cib = session_poll(CLUSTER_CIB);
-	if (!cib)
+	ret->cib_document = freeze(session_poll(CLUSTER_CIB));
+	if (!ret->cib_document)
 		return session_explain(why);
 	return cluster_state_read(
-		&ret->cluster, xmlDocGetRootElement(keep_document(ret, cib)), status, "");
+		&ret->cluster, xmlDocGetRootElement(ret->cib_document), status, "");
 }
 
 void cluster_query_free(struct cluster_query *query)
 {
 	cluster_state_free(&query->cluster);
-	for (int i = 0; i < query->sites; i++)
-		free(query->site[i].result);
-	for (int i = 0; i < query->hosts; i++)
-		free(query->host[i].result);
-	free(query->site);
-	free(query->host);
 	free(query->corosync_conf);
-	for (int i = 0; i < query->document_count; i++)
-		xml_free_frozen(query->documents[i]);
-	free(query->documents);
+	xml_free_frozen(query->cib_document);
+	xml_free_frozen(query->reply);
 	free(query->fencings);
 	free(query->process_groups);
 	free(query->ring);

@@ -17,10 +17,9 @@ struct cluster_query {
 	int sites, hosts;
 	int pending_forecasts; /* how many of them are not ready yet */
 	struct fencing_context fencing;
-	char *corosync_conf; /* NULL: it cannot be read, or the CIB is from a file */
-	char *ring;          /* ringd's status in JSON; NULL: it does not run here */
-	xmlDoc **documents;  /* frozen: see xml_freeze() */
-	int document_count;
+	char *corosync_conf;          /* NULL: it cannot be read, or the CIB is from a file */
+	char *ring;                   /* ringd's status in JSON; NULL: it does not run here */
+	xmlDoc *cib_document, *reply; /* the second is the scheduler's; see xml_freeze() */
 	char *fencings;
 	/* What attrd_updater prints of the balancers' reports; NULL: it was not asked. */
 	const char *backend_reports;

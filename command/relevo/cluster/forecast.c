@@ -92,20 +92,15 @@ static void index_actions(struct graph *graph)
 	}
 }
 
-/* Reads a <transition_graph>; durations are those in the CIB. NULL: no memory. */
+/* Reads a <transition_graph>; durations are those in the CIB. The caller frees `by_resource`. */
 static struct graph *graph_read(const xmlNode *graph, const xmlNode *cib)
 {
-	struct graph *ret = calloc(1, sizeof(*ret));
+	struct graph *ret = arena_alloc(sizeof(*ret));
 
 	xml_each (one, graph, "synapse")
-		if (ret && id_of(action_of(one)) >= ret->count)
+		if (id_of(action_of(one)) >= ret->count)
 			ret->count = id_of(action_of(one)) + 1;
-	if (ret)
-		ret->actions = calloc((size_t)ret->count + 1, sizeof(*ret->actions));
-	if (!ret || !ret->actions) {
-		free(ret);
-		return NULL;
-	}
+	ret->actions = arena_alloc((size_t)ret->count * sizeof(*ret->actions));
 	xml_each (one, graph, "synapse") {
 		const xmlNode *action = action_of(one);
 
@@ -152,16 +147,6 @@ char *forecast_reduce_graph(const char *text, size_t size)
 	reduced = xml_write(graph);
 	xmlFreeDoc(graph);
 	return reduced;
-}
-
-static void graph_free(struct graph *graph)
-{
-	if (!graph)
-		return;
-	key_table_free(graph->by_resource);
-	free(graph->places);
-	free(graph->actions);
-	free(graph);
 }
 
 /* The node of an action, if it is one of these operations. */
@@ -429,9 +414,9 @@ static node_set find_final_nodes(const struct cluster_state *cluster,
 static node_set *find_places(
 	const struct cluster_state *cluster, const struct graph *graph, node_set lost)
 {
-	node_set *places = calloc((size_t)cluster->services + 1, sizeof(*places));
+	node_set *places = arena_alloc((size_t)cluster->services * sizeof(*places));
 
-	for (int i = 0; places && i < cluster->services; i++)
+	for (int i = 0; i < cluster->services; i++)
 		places[i] = node_set_minus(
 			find_final_nodes(cluster, &cluster->service[i], graph), lost);
 	return places;
@@ -440,9 +425,9 @@ static node_set *find_places(
 node_set *forecast_places(const struct cluster_state *cluster, const xmlNode *graph, node_set lost)
 {
 	struct graph *actions = graph_read(graph, cluster->cib);
-	node_set *places = actions ? find_places(cluster, actions, lost) : NULL;
+	node_set *places = find_places(cluster, actions, lost);
 
-	graph_free(actions);
+	key_table_free(actions->by_resource);
 	return places;
 }
 
@@ -671,22 +656,16 @@ static void forecast_service(const struct cluster_state *cluster, const struct f
 	}
 }
 
-int forecast_make(const struct cluster_state *cluster, struct forecast_site *site)
+void forecast_make(const struct cluster_state *cluster, struct forecast_site *site)
 {
 	struct graph *graph = site->graph ? graph_read(site->graph, cluster->cib) : NULL;
 
-	if (site->graph && !graph)
-		return -ENOMEM;
 	if (graph) {
 		graph->fenced = graph_fenced(graph, cluster);
 		graph->places = find_places(cluster, graph, failing_nodes(cluster, site));
 	}
-	if (graph && !graph->places) {
-		graph_free(graph);
-		return -ENOMEM;
-	}
 	for (int i = 0; i < cluster->services; i++)
 		forecast_service(cluster, site, &cluster->service[i], graph, &site->result[i]);
-	graph_free(graph);
-	return 0;
+	if (graph)
+		key_table_free(graph->by_resource);
 }

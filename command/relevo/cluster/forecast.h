@@ -85,10 +85,10 @@ long forecast_downtime(const struct forecast_site *site, int service, enum failu
  */
 char *forecast_reduce_graph(const char *text, size_t size);
 
-/* Where each service runs after a <transition_graph>, for free(); NULL: no memory. */
+/* Where each service runs after a <transition_graph>, in the arena. */
 node_set *forecast_places(const struct cluster_state *cluster, const xmlNode *graph, node_set lost);
 
-/* Fills `site->result`, which must have room for all services. Returns 0 or -ENOMEM. */
-int forecast_make(const struct cluster_state *cluster, struct forecast_site *site);
+/* Fills `site->result`, which must have room for all services. */
+void forecast_make(const struct cluster_state *cluster, struct forecast_site *site);
 
 #endif

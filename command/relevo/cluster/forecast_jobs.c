@@ -49,7 +49,7 @@ static int take_cached(const struct jobs *jobs)
 		const char *graph = forecast_cache_find(jobs->cache, name_question(one));
 
 		if (one->is_pending && graph) {
-			one->graph = *graph ? strdup(graph) : NULL;
+			one->graph = *graph ? arena_printf("%s", graph) : NULL;
 			one->is_pending = false;
 		}
 		pending += one->is_pending;

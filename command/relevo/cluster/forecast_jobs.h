@@ -11,7 +11,7 @@
 
 /*
  * Sets the `graph` of each simulation, or `is_pending`, or neither if the scheduler has failed.
- * `text` is the CIB as input for the scheduler. The caller frees the graphs.
+ * `text` is the CIB as input for the scheduler. The graphs are in the arena.
  */
 void forecast_jobs_run(struct simulation simulations[], int count, const xmlNode *cib,
 	const char *text, struct forecast_cache *cache);

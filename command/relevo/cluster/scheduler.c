@@ -157,7 +157,7 @@ static void take_graph(
 	size_t size;
 	auto_free char *graph = call->error || call->status ? NULL : read_file(&run->saved, &size);
 
-	failure->graph = graph ? forecast_reduce_graph(graph, size) : NULL;
+	failure->graph = graph ? arena_own(forecast_reduce_graph(graph, size)) : NULL;
 	failure->is_pending = call->error == -ETIMEDOUT;
 }
 

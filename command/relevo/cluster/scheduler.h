@@ -9,11 +9,11 @@
 
 /* The simulation of one failure. */
 struct simulation {
-	const char *site; /* that fails */
-	const char *host; /* the only node of the site that fails; NULL: all */
-	bool quorate;     /* the other nodes keep quorum */
-	bool is_pending;  /* it has not run to its end yet */
-	char *graph;      /* from forecast_reduce_graph(), for free(); NULL: not known */
+	const char *site;  /* that fails */
+	const char *host;  /* the only node of the site that fails; NULL: all */
+	bool quorate;      /* the other nodes keep quorum */
+	bool is_pending;   /* it has not run to its end yet */
+	const char *graph; /* from forecast_reduce_graph(), in the arena; NULL: not known */
 };
 
 /* The present state for the text of a CIB, for cluster_parse(). The caller frees its text. */
