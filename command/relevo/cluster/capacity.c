@@ -42,11 +42,6 @@ struct assessment {
 	long long left;        /* the least that stays free for the VMs of a failed host */
 };
 
-static const char *format_mib(long long mib)
-{
-	return memory_format(arena_alloc(24), mib);
-}
-
 static void clear_other_utilization(const xmlNode *parent)
 {
 	xml_each (child, parent, NULL)
@@ -276,7 +271,7 @@ static void describe_failure(
 	if (*what)
 		words_add(
 			lines, arena_printf("%s, %s: %s of memory is missing.%s", when, what,
-				       format_mib(needed - room),
+				       memory_format(needed - room),
 				       is_enforced ? "" : " The cluster would overcommit a host."));
 }
 
@@ -409,7 +404,7 @@ struct capacity_change capacity_compare(
 	else if (change.holds)
 		words_add(&change.lines,
 			arena_printf("N+1 holds: if one host fails, %s of memory is left.",
-				format_mib(planned.left)));
+				memory_format(planned.left)));
 	else if (!planned.shortfalls)
 		words_add(&change.lines, "N+1 holds, as far as the memory is known.");
 	if (lacking.count)

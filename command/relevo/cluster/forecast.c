@@ -478,8 +478,6 @@ static bool may_have_replica(
 static bool lacks_room(const struct cluster_state *cluster, const struct cluster_service *service,
 	const struct graph *graph, node_set lost, struct forecast *ret)
 {
-	char size[24];
-
 	if (!memory_is_enforced(cluster->cib))
 		return false;
 	ret->missing = memory_missing(
@@ -489,7 +487,7 @@ static bool lacks_room(const struct cluster_state *cluster, const struct cluster
 	ret->is_displaced = !node_set_overlaps(service->on, lost);
 	set_cause(ret, CAUSE_MEMORY, "%s%s of memory is missing",
 		ret->is_displaced ? "it would be stopped to make room for another VM, " : "",
-		memory_format(size, ret->missing));
+		memory_format(ret->missing));
 	return true;
 }
 
@@ -499,13 +497,12 @@ static void check_overcommit(const struct cluster_state *cluster,
 {
 	int node = node_set_first(ret->on);
 	long long room = service->memory ? memory_free(cluster, graph->places, node) : 0;
-	char size[24];
 
 	if (room >= 0)
 		return;
 	ret->missing = -room;
 	set_cause(ret, CAUSE_MEMORY, "%.60s would be overcommitted by %s of memory",
-		cluster->node[node].name, memory_format(size, -room));
+		cluster->node[node].name, memory_format(-room));
 }
 
 /* Then the service is not meant to be bound to its site. */

@@ -156,13 +156,11 @@ const char *memory_find_other_limit(const struct cluster_state *cluster, const n
 	return first;
 }
 
-const char *memory_format(char ret[24], long long mib)
+const char *memory_format(long long mib)
 {
 	if (mib && mib % 1024 == 0)
-		snprintf(ret, 24, "%d GiB", (int)(mib / 1024));
-	else if (mib > 1024 && mib % 512 == 0)
-		snprintf(ret, 24, "%d.5 GiB", (int)(mib / 1024));
-	else
-		snprintf(ret, 24, "%d MiB", (int)mib);
-	return ret;
+		return arena_printf("%d GiB", (int)(mib / 1024));
+	if (mib > 1024 && mib % 512 == 0)
+		return arena_printf("%d.5 GiB", (int)(mib / 1024));
+	return arena_printf("%d MiB", (int)mib);
 }

@@ -47,7 +47,7 @@ long long memory_missing(const struct cluster_state *cluster, const node_set *pl
 const char *memory_find_other_limit(const struct cluster_state *cluster, const node_set *places,
 	const struct cluster_service *service, node_set candidates);
 
-/* Formats MiB without rounding, such as "4 GiB" or "4100 MiB". */
-const char *memory_format(char ret[24], long long mib);
+/* Formats MiB in the arena without rounding, such as "4 GiB" or "4100 MiB". */
+const char *memory_format(long long mib);
 
 #endif

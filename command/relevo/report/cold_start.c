@@ -140,21 +140,19 @@ bool service_has_scattered_data(
 	return !node_set_any(complete);
 }
 
-const char *replica_wait_advice(const struct cluster_state *cluster,
-	const struct replica_wait *wait, char *text, size_t size)
+const char *replica_wait_advice(
+	const struct cluster_state *cluster, const struct replica_wait *wait)
 {
 	const char *awaited = cluster->node[wait->awaited].name;
 	const char *holder = cluster->node[wait->holder].name;
 
 	if (node_set_has(cluster_members(cluster), wait->awaited))
-		snprintf(text, size,
+		return arena_printf(
 			"Let the replicas connect: check the replication link, and that DRBD is up and has its disk on %s. Only if that is impossible, and you accept the loss of anything written there alone, log in to %s and run:",
 			awaited, holder);
-	else
-		snprintf(text, size,
-			"Switch %s on. Only if it stays off, and you accept the loss of anything written there alone, log in to %s and run:",
-			awaited, holder);
-	return text;
+	return arena_printf(
+		"Switch %s on. Only if it stays off, and you accept the loss of anything written there alone, log in to %s and run:",
+		awaited, holder);
 }
 
 static bool has_failed_start(

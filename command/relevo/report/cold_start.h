@@ -43,8 +43,8 @@ bool service_has_scattered_data(
 	const struct cluster_state *cluster, const struct cluster_service *service);
 
 /* What ends a WAIT_UNVERIFIED, and the risk. The recover command completes the last sentence. */
-const char *replica_wait_advice(const struct cluster_state *cluster,
-	const struct replica_wait *wait, char *text, size_t size);
+const char *replica_wait_advice(
+	const struct cluster_state *cluster, const struct replica_wait *wait);
 
 /* True for a stopped service whose start has failed on a node where its replicas are ready now. */
 bool service_needs_cleanup(

@@ -130,10 +130,9 @@ static void report_waiting(
 {
 	const struct cluster_state *cluster = &finder->query->cluster;
 	const char *node = cluster->node[wait->awaited].name;
-	char advice[PROBLEM_MAX];
 
-	set_advice(finder, replica_wait_advice(cluster, wait, advice, sizeof(advice)), "relevo",
-		"recover", arena_printf("--without=%s", node), NULL);
+	set_advice(finder, replica_wait_advice(cluster, wait), "relevo", "recover",
+		arena_printf("--without=%s", node), NULL);
 	report_problem(finder, PROBLEM_NOT_RUNNING, about_resource(service),
 		"%s: it waits for %s, whose replica may be newer; no replica is known to be current",
 		wait->is_frozen ? "has its I/O suspended" : "does not run", node);

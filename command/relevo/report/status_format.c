@@ -188,7 +188,7 @@ const char *status_describe_forecast(
 {
 	const struct forecast_site *site = find_worst(query, service, failure);
 	const struct forecast *one = site ? &site->result[service] : NULL;
-	char nodes[CELL / 2], size[24];
+	char nodes[CELL / 2];
 
 	if (site && (site->is_pending || site->unanswered) && one->kind == FORECAST_NONE)
 		return "unknown";
@@ -199,8 +199,7 @@ const char *status_describe_forecast(
 		return arena_printf("goes with %.200s", one->reason);
 	case FORECAST_ENDS:
 		if (one->cause == CAUSE_MEMORY)
-			return arena_printf(
-				"would NOT fit, by %s", memory_format(size, one->missing));
+			return arena_printf("would NOT fit, by %s", memory_format(one->missing));
 		if (one->cause == CAUSE_SITE)
 			return "stops with its site";
 		return one->cause == CAUSE_LOCAL ? "stops (no failover)" : "would NOT start";

@@ -24,10 +24,7 @@ struct affected {
 
 static const char *format_rounded(long long mib)
 {
-	char size[24];
-
-	return arena_printf(
-		"%s%s", mib < 0 ? "-" : "", mib ? format_bytes(size, llabs(mib) << 20) : "0");
+	return arena_printf("%s%s", mib < 0 ? "-" : "", mib ? format_size(llabs(mib) << 20) : "0");
 }
 
 bool status_node_memory(
@@ -75,14 +72,12 @@ void find_overcommitted_node(struct finder *finder, int node)
 {
 	const struct cluster_state *cluster = &finder->query->cluster;
 	long long room = memory_free(cluster, NULL, node);
-	char size[24];
 
 	if (room >= 0 || cluster->node[node].memory < 0)
 		return;
 	advise_memory(finder);
 	report_problem(finder, PROBLEM_MEMORY, about_node(finder, cluster->node[node].name),
-		"is overcommitted: its VMs need %s more memory than it has",
-		memory_format(size, -room));
+		"is overcommitted: its VMs need %s more memory than it has", memory_format(-room));
 }
 
 static bool has_host_with_figure(
@@ -125,7 +120,6 @@ void find_uncounted_guests(struct finder *finder)
 bool find_unplaced_service(struct finder *finder, const struct cluster_service *service)
 {
 	const struct cluster_state *cluster = &finder->query->cluster;
-	char size[24];
 	const char *hint = "";
 	long long missing;
 
@@ -139,7 +133,7 @@ bool find_unplaced_service(struct finder *finder, const struct cluster_service *
 		advise_memory(finder);
 	report_problem(finder, PROBLEM_NOT_RUNNING, about_resource(service->name),
 		"does not run: no host has room for it, %s of memory is missing%s",
-		memory_format(size, missing), hint);
+		memory_format(missing), hint);
 	return true;
 }
 
@@ -183,8 +177,8 @@ void find_memory_shortfalls(struct finder *finder, const struct forecast_site *s
 
 	for (enum shortage shortage = 0; shortage <= SHORTAGE_OVERCOMMITS; shortage++) {
 		struct affected all = list_shortage(cluster, site->result, shortage);
-		char size[24], targets[CELL / 2];
-		const char *names = words_summarize(&all.names, NAMES_SHOWN), *hint = "";
+		char targets[CELL / 2];
+		const char *size, *names = words_summarize(&all.names, NAMES_SHOWN), *hint = "";
 
 		if (!all.names.count)
 			continue;
@@ -194,7 +188,7 @@ void find_memory_shortfalls(struct finder *finder, const struct forecast_site *s
 				classify(&site->result[i]) == shortage &&
 				advise_join(finder, &cluster->service[i], site, &hint))
 				break;
-		memory_format(size, all.missing);
+		size = memory_format(all.missing);
 		status_nodes(cluster, all.targets, targets, sizeof(targets));
 		if (shortage == SHORTAGE_NO_ROOM)
 			report_problem(finder, PROBLEM_MEMORY, about_failure(finder, site),

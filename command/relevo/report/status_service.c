@@ -185,14 +185,13 @@ static void print_details(const struct cluster_query *query, int number, long lo
 	json_t *details = read_details(cluster, service);
 	node_set hosts = service_allowed_nodes(cluster, service);
 	const char *text;
-	char size[24];
 
 	cli_print_line(to, "%s (%s)", service->name, service_kind_name(service));
 	print_field("runs on", status_place(cluster, service), to);
 	if (service->since && node_set_any(service->on))
 		print_field("for",
 			service->starting ? "starting" : status_age(now - service->since), to);
-	print_field("memory", service->memory ? memory_format(size, service->memory) : NULL, to);
+	print_field("memory", service->memory ? memory_format(service->memory) : NULL, to);
 	print_devices(details, to);
 	status_mirror(cluster, service, &text);
 	print_field("DRBD", text, to);
