@@ -284,47 +284,17 @@ void drill_report_print(const json_t *report, const json_t *last, FILE *to)
 		print_client(json_array_get(clients, i), last, to);
 }
 
-/* Creates the report's file with this extension, never reusing an existing file. */
-static FILE *open_report_file(const char *report, const char *end)
+/* Creates a file of the report, never reusing an existing file. 0 or -errno. */
+static int write_report_file(const char *path, const char *text)
 {
-	const char *path = arena_printf("%s%s", report, end);
-	int fd;
+	int fd, r;
 
 	file_remove(path);
 	fd = file_open(path, O_WRONLY | O_CREAT | O_EXCL, 0666);
 	if (fd < 0)
-		errno = -fd;
-	return fd < 0 ? NULL : fdopen(fd, "w");
-}
-
-/* 0, or -errno if not all of it was written. */
-static int close_report_file(FILE *file)
-{
-	bool failed = ferror(file);
-
-	return fclose(file) != 0 ? -errno : failed ? -EIO : 0;
-}
-
-static int write_report_files(const char *path, const struct relocation_record *record,
-	const json_t *report, const json_t *last)
-{
-	FILE *file = open_report_file(path, ".json");
-	int r;
-
-	if (!file)
-		return -errno;
-	json_dumpf(report, file, DRILL_JSON);
-	r = close_report_file(file);
-	file = r == 0 ? open_report_file(path, ".txt") : NULL;
-	if (!file)
-		return r < 0 ? r : -errno;
-	drill_report_print(report, last, file);
-	r = close_report_file(file);
-	file = r == 0 ? open_report_file(path, ".svg") : NULL;
-	if (!file)
-		return r < 0 ? r : -errno;
-	drill_svg_print(record, file);
-	return close_report_file(file);
+		return fd;
+	r = dprintf(fd, "%s", text) < 0 ? -errno : 0;
+	return close(fd) < 0 ? -errno : r;
 }
 
 int drill_report_save(const char *folder, const struct relocation_record *record,
@@ -332,14 +302,23 @@ int drill_report_save(const char *folder, const struct relocation_record *record
 {
 	static const char *const ends[] = { ".json", ".txt", ".svg" };
 	char prefix[PREFIX_SIZE], stamp[32];
+	struct arena_text texts[ARRAY_SIZE(ends)];
 	struct tm tm;
-	int r;
+	int r = 0;
 
 	format_file_prefix(record, prefix);
 	gmtime_r(&record->begun, &tm);
 	strftime(stamp, sizeof(stamp), STAMP, &tm);
 	snprintf(ret_path, PATH_MAX, "%s/%s%s", folder, prefix, stamp);
-	r = write_report_files(ret_path, record, report, last);
+	json_dumpf(report, arena_text_open(&texts[0]), DRILL_JSON);
+	drill_report_print(report, last, arena_text_open(&texts[1]));
+	drill_svg_print(record, arena_text_open(&texts[2]));
+	for (size_t i = 0; i < ARRAY_SIZE(ends); i++) {
+		const char *text = arena_text_close(&texts[i]);
+
+		if (r == 0)
+			r = write_report_file(arena_printf("%s%s", ret_path, ends[i]), text);
+	}
 	for (size_t i = 0; r < 0 && i < ARRAY_SIZE(ends); i++)
 		file_remove(arena_printf("%s%s", ret_path, ends[i]));
 	return r;
