@@ -180,96 +180,82 @@ static void show_since(const struct view *view)
 		sample(view, LABELS("service", service->name), (double)service->since);
 }
 
-/* Whether each service would run after such a failure of the site or node `name`. */
-static void sample_survival(const struct view *view, const struct forecast_site *site,
-	enum failure failure, const char *name)
-{
-	for (int i = 0; i < view->cluster->services; i++) {
-		enum forecast_kind kind = site->result[i].kind;
-		bool waits = forecast_waits_for_person(site, i, failure);
+/* A figure of a service after such a failure. It is negative if there is none. */
+typedef double forecast_figure(const struct forecast_site *site, int service, enum failure failure);
 
-		/* Whether another cluster takes it with its ticket is not known here. */
-		if (kind != FORECAST_NONE && kind != FORECAST_LEAVES)
-			sample(view,
-				LABELS("service", view->cluster->service[i].name,
-					failure == FAILURE_SITE ? "site" : "node", name),
-				kind != FORECAST_ENDS && !waits);
-	}
+/* Whether another cluster takes a service with its ticket is not known here. */
+static double get_survival(const struct forecast_site *site, int service, enum failure failure)
+{
+	enum forecast_kind kind = site->result[service].kind;
+
+	if (kind == FORECAST_NONE || kind == FORECAST_LEAVES)
+		return -1;
+	return kind != FORECAST_ENDS && !forecast_waits_for_person(site, service, failure);
 }
 
-static void sample_downtime(const struct view *view, const struct forecast_site *site,
-	enum failure failure, const char *name)
+static double get_downtime(const struct forecast_site *site, int service, enum failure failure)
 {
-	for (int i = 0; i < view->cluster->services && view->query->corosync_conf; i++) {
-		long ms = forecast_downtime(site, i, failure);
-
-		if (ms >= 0)
-			sample(view,
-				LABELS("service", view->cluster->service[i].name,
-					failure == FAILURE_SITE ? "site" : "node", name),
-				(double)ms / 1000);
-	}
+	return (double)forecast_downtime(site, service, failure) / 1000;
 }
 
-static void sample_missing_memory(const struct view *view, const struct forecast_site *site,
-	enum failure failure, const char *name)
+static double get_missing_memory(
+	const struct forecast_site *site, int service, enum failure failure)
 {
-	for (int i = 0; i < view->cluster->services; i++)
-		if (site->result[i].cause == CAUSE_MEMORY)
-			sample(view,
-				LABELS("service", view->cluster->service[i].name,
-					failure == FAILURE_SITE ? "site" : "node", name),
-				(double)site->result[i].missing * MIB);
+	(void)failure;
+	return site->result[service].cause == CAUSE_MEMORY
+		       ? (double)site->result[service].missing * MIB
+		       : -1;
 }
 
-typedef void forecast_sampler(const struct view *view, const struct forecast_site *site,
-	enum failure failure, const char *name);
-
-static void sample_sites(const struct view *view, forecast_sampler *sampler)
+static void sample_forecasts(const struct view *view, enum failure failure, forecast_figure *figure)
 {
-	for (int i = 0; i < view->query->sites; i++)
-		sampler(view, &view->query->site[i], FAILURE_SITE, view->query->site[i].site);
-}
+	bool of_sites = failure == FAILURE_SITE;
 
-static void sample_hosts(const struct view *view, forecast_sampler *sampler)
-{
-	for (int i = 0; i < view->cluster->nodes; i++) {
-		const struct forecast_site *host =
-			cluster_query_forecast(view->query, i, FAILURE_HOST);
+	for (int i = 0; i < (of_sites ? view->query->sites : view->cluster->nodes); i++) {
+		const struct forecast_site *site =
+			of_sites ? &view->query->site[i]
+				 : cluster_query_forecast(view->query, i, failure);
+		const char *name = of_sites ? site->site : view->cluster->node[i].name;
 
-		if (host)
-			sampler(view, host, FAILURE_HOST, view->cluster->node[i].name);
+		for (int j = 0; site && j < view->cluster->services; j++)
+			if (figure(site, j, failure) >= 0)
+				sample(view,
+					LABELS("service", view->cluster->service[j].name,
+						of_sites ? "site" : "node", name),
+					figure(site, j, failure));
 	}
 }
 
 static void show_site_survival(const struct view *view)
 {
-	sample_sites(view, sample_survival);
+	sample_forecasts(view, FAILURE_SITE, get_survival);
 }
 
 static void show_host_survival(const struct view *view)
 {
-	sample_hosts(view, sample_survival);
+	sample_forecasts(view, FAILURE_HOST, get_survival);
 }
 
 static void show_site_downtime(const struct view *view)
 {
-	sample_sites(view, sample_downtime);
+	if (view->query->corosync_conf)
+		sample_forecasts(view, FAILURE_SITE, get_downtime);
 }
 
 static void show_host_downtime(const struct view *view)
 {
-	sample_hosts(view, sample_downtime);
+	if (view->query->corosync_conf)
+		sample_forecasts(view, FAILURE_HOST, get_downtime);
 }
 
 static void show_site_missing_memory(const struct view *view)
 {
-	sample_sites(view, sample_missing_memory);
+	sample_forecasts(view, FAILURE_SITE, get_missing_memory);
 }
 
 static void show_host_missing_memory(const struct view *view)
 {
-	sample_hosts(view, sample_missing_memory);
+	sample_forecasts(view, FAILURE_HOST, get_missing_memory);
 }
 
 static void show_needs_person(const struct view *view)
