@@ -25,34 +25,18 @@ const char *format_size(long long bytes)
 	return format_bytes(arena_alloc(24), bytes);
 }
 
-char *format_age(long long seconds, char *text, size_t size)
+const char *format_age(long long seconds)
 {
-	static const struct {
-		long long seconds;
-		const char *unit, *subunit;
-		long long subunit_seconds;
-	} units[] = {
-		{ 86400, "d", "h", 3600 },
-		{ 3600, "h", "min", 60 },
-		{ 60, "min", NULL, 0 },
-		{ 1, "s", NULL, 0 },
-	};
+	long long minutes = seconds / 60, hours = minutes / 60, days = hours / 24;
 
-	for (size_t i = 0; i < ARRAY_SIZE(units); i++) {
-		long long rest;
-
-		if (seconds < units[i].seconds)
-			continue;
-		rest = units[i].subunit_seconds
-			       ? seconds % units[i].seconds / units[i].subunit_seconds
-			       : 0;
-		if (rest)
-			snprintf(text, size, "%lld %s %lld %s", seconds / units[i].seconds,
-				units[i].unit, rest, units[i].subunit);
-		else
-			snprintf(text, size, "%lld %s", seconds / units[i].seconds, units[i].unit);
-		return text;
-	}
-	snprintf(text, size, "0 s");
-	return text;
+	if (!minutes || seconds < 0)
+		return arena_printf("%lld s", seconds > 0 ? seconds : 0);
+	if (!hours)
+		return arena_printf("%lld min", minutes);
+	if (!days && minutes % 60)
+		return arena_printf("%lld h %lld min", hours, minutes % 60);
+	if (!days)
+		return arena_printf("%lld h", hours);
+	return hours % 24 ? arena_printf("%lld d %lld h", days, hours % 24)
+			  : arena_printf("%lld d", days);
 }

@@ -9,7 +9,7 @@
 const char *format_bytes(char ret[24], long long bytes);
 const char *format_size(long long bytes); /* the same in the arena */
 
-/* Formats a duration in at most two units, such as "3 d 4 h". */
-char *format_age(long long seconds, char *text, size_t size);
+/* Formats a duration in the arena, in at most two units, such as "3 d 4 h". */
+const char *format_age(long long seconds);
 
 #endif

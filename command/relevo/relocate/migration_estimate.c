@@ -141,7 +141,6 @@ void migrations_describe(
 	const char *subject = vms > 1 ? arena_printf("%d VMs migrate, %d at a time,", vms, at_once)
 				      : "1 VM migrates";
 	long long total_ms = 0;
-	char age[64];
 
 	if (!vms)
 		return;
@@ -154,7 +153,7 @@ void migrations_describe(
 	for (int i = 0; i < migrations->count; i++)
 		total_ms += migrations->each[i].estimate_ms;
 	cli_print_line(output, "  %s in about %s (estimated from %s)", subject,
-		format_age((total_ms + 999) / 1000, age, sizeof(age)), migrations->basis);
+		format_age((total_ms + 999) / 1000), migrations->basis);
 	for (int i = 0; i < migrations->count; i++)
 		if (migrations->each[i].is_vm)
 			warn_of_timeout(&migrations->each[i], cib,

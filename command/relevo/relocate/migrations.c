@@ -156,15 +156,14 @@ static void print_progress(
 	struct migrations *migrations, const struct migration *vm, long long now, FILE *output)
 {
 	long long rest_ms = estimate_rest(migrations, now);
-	char age[64], rest[80] = "";
+	char rest[80] = "";
 	int arrived = 0;
 
 	for (int i = 0; i < migrations->count; i++)
 		arrived +=
 			migrations->each[i].is_vm && migrations->each[i].state == MIGRATION_ARRIVED;
 	if (rest_ms >= 1000 && vm->state == MIGRATION_ARRIVED)
-		snprintf(rest, sizeof(rest), ", about %s left",
-			format_age(rest_ms / 1000, age, sizeof(age)));
+		snprintf(rest, sizeof(rest), ", about %s left", format_age(rest_ms / 1000));
 	if (vm->state == MIGRATION_ARRIVED)
 		cli_print_line(output, "%s %s on %s (%d of %d)%s", vm->id,
 			vm->was_restarted ? "was RESTARTED" : "has arrived", vm->place, arrived,
@@ -172,7 +171,7 @@ static void print_progress(
 	else
 		cli_print_line(output, "%s is migrating (%d of %d done after %s)", vm->id, arrived,
 			migrations_count_vms(migrations),
-			format_age((now - migrations->began) / 1000, age, sizeof(age)));
+			format_age((now - migrations->began) / 1000));
 	migrations->last_print = now;
 }
 

@@ -12,10 +12,10 @@
 static void report_backup(struct finder *finder, const xmlNode *primitive, enum backup_age age)
 {
 	const char *id = xml_get(primitive, "id");
-	char when[PROBLEM_TIME_MAX] = "", limit[64];
+	char when[PROBLEM_TIME_MAX] = "";
+	const char *limit = format_age(backup_max_age(primitive));
 
 	problem_time((time_t)backup_record_read(primitive), when);
-	format_age(backup_max_age(primitive), limit, sizeof(limit));
 	switch (age) {
 	case BACKUP_AGE_EXCEEDED:
 		set_advice(finder,

@@ -7,6 +7,7 @@
 #include "report/dashboard_sites.h"
 
 #include "cli/common.h"
+#include "cli/format.h"
 #include "cluster/activities/activity.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
@@ -87,7 +88,7 @@ static void print_node(const struct cluster_state *cluster, const struct cluster
 	if (node->is_spare)
 		html_printf(to, ", spare");
 	if (node->fenced)
-		html_printf(to, ", fenced %s ago", status_age(now - node->fenced));
+		html_printf(to, ", fenced %s ago", format_age(now - node->fenced));
 	print_memory(cluster, (int)(node - cluster->node), to);
 	html_printf(to, "</li>\n");
 }
@@ -135,7 +136,7 @@ static void print_service(const struct cluster_state *cluster,
 		if (lost)
 			html_printf(to, ", state unknown");
 		else if (service->since)
-			html_printf(to, ", %s", status_age(now - service->since));
+			html_printf(to, ", %s", format_age(now - service->since));
 		if (!lost && !is_redundant)
 			html_printf(to, ", DRBD %s", mirror);
 		if (!service->managed)

@@ -237,13 +237,12 @@ struct entries {
 static struct entry describe_unfinished(struct activity shown, long long now)
 {
 	const char *begin = "";
-	char age[64];
 
 	if (shown.has_marker && shown.state == OPERATION_UNKNOWN)
 		shown.state = relocation_lease_state(&shown.marker, now);
 	if (shown.has_marker)
-		begin = arena_printf(", begun on %s %s ago,", shown.owner,
-			format_age(now - shown.marker.begun, age, sizeof(age)));
+		begin = arena_printf(
+			", begun on %s %s ago,", shown.owner, format_age(now - shown.marker.begun));
 	return (struct entry){ shown, states[shown.state].of_relocation,
 		arena_printf("%c%s%s %s", toupper((unsigned char)*shown.description),
 			shown.description + 1, begin, states[shown.state].phrase) };

@@ -3,6 +3,7 @@
 #include "report/status_data.h"
 
 #include "cli/common.h"
+#include "cli/format.h"
 #include "cluster/cluster_state.h"
 #include "cluster/data_records.h"
 #include "report/status_format.h"
@@ -10,7 +11,7 @@
 static const char *describe_time(long long time, long long now)
 {
 	return record_is_in_future(time, now) ? "dated in the future"
-					      : arena_printf("%s ago", status_age(now - time));
+					      : arena_printf("%s ago", format_age(now - time));
 }
 
 long status_backup_limit(const struct cluster_service *service)
@@ -34,7 +35,7 @@ bool status_last_backup(const struct cluster_service *service, long long now, co
 
 	if (time > 0)
 		text = describe_time(time, now);
-	*ret_text = limit ? arena_printf("%s (limit %s)", text, status_age(limit)) : text;
+	*ret_text = limit ? arena_printf("%s (limit %s)", text, format_age(limit)) : text;
 	return time > 0 || limit;
 }
 

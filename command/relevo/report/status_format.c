@@ -43,11 +43,6 @@ const char *status_node_list(const struct cluster_state *cluster, node_set set)
 	return text;
 }
 
-const char *status_age(long long seconds)
-{
-	return format_age(seconds, arena_alloc(64), 64);
-}
-
 bool status_is_pool(const struct cluster_state *cluster)
 {
 	return node_set_count(cluster_hosts(cluster)) > 3;

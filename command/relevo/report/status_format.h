@@ -16,9 +16,6 @@ void status_nodes(const struct cluster_state *cluster, node_set set, char *text,
 /* The same for the size of a cell. */
 const char *status_node_list(const struct cluster_state *cluster, node_set set);
 
-/* A duration, such as "3 d 4 h". */
-const char *status_age(long long seconds);
-
 /* True for more hosts than a pair and its quorum node. They are shown by zone, site and host. */
 bool status_is_pool(const struct cluster_state *cluster);
 

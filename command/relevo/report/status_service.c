@@ -8,6 +8,7 @@
 #include "balancing/served.h"
 #include "base/file.h"
 #include "base/json.h"
+#include "cli/format.h"
 #include "cli/plain.h"
 #include "cluster/constraints.h"
 #include "cluster/memory_use.h"
@@ -190,7 +191,7 @@ static void print_details(const struct cluster_query *query, int number, long lo
 	print_field("runs on", status_place(cluster, service), to);
 	if (service->since && node_set_any(service->on))
 		print_field("for",
-			service->starting ? "starting" : status_age(now - service->since), to);
+			service->starting ? "starting" : format_age(now - service->since), to);
 	print_field("memory", service->memory ? memory_format(service->memory) : NULL, to);
 	print_devices(details, to);
 	status_mirror(cluster, service, &text);

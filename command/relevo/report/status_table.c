@@ -6,6 +6,7 @@
 
 #include "base/state.h"
 #include "cli/common.h"
+#include "cli/format.h"
 #include "cli/plain.h"
 #include "cluster/activities/activity.h"
 #include "cluster/cluster_query.h"
@@ -95,7 +96,7 @@ static void show_nodes(const struct cluster_state *cluster, long long now, FILE 
 			node->is_spare ? ", spare" : "", is_idle ? ", runs nothing" : "");
 		status_node_memory(cluster, order[i], &row.cell[4], &row.cell[5]);
 		if (node->fenced)
-			row.cell[6] = arena_printf("%s ago", status_age(now - node->fenced));
+			row.cell[6] = arena_printf("%s ago", format_age(now - node->fenced));
 		add_row(&table, row);
 	}
 	print_table(&table, to);
@@ -113,7 +114,7 @@ static struct row describe_service(const struct cluster_query *query, int number
 	if (service->starting)
 		row.cell[4] = "starting";
 	else if (service->since && node_set_any(service->on))
-		row.cell[4] = status_age(now - service->since);
+		row.cell[4] = format_age(now - service->since);
 	status_mirror(cluster, service, &row.cell[5]);
 	row.cell[6] = status_describe_forecast(query, number, FAILURE_HOST);
 	row.cell[7] = status_describe_forecast(query, number, FAILURE_SITE);

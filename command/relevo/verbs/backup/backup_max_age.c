@@ -56,12 +56,11 @@ static struct commands build_command(const char *guest, long seconds)
 static void report_setting(const char *guest, long seconds)
 {
 	const char *subject = guest ? guest : "each VM without a limit of its own";
-	char age[64];
 
 	if (seconds > 0)
 		cli_print_line(stdout,
 			"relevo status reports %s if its last backup is older than %s.", subject,
-			format_age(seconds, age, sizeof(age)));
+			format_age(seconds));
 	else if (guest && seconds == REMOVE)
 		cli_print_line(stdout, "%s has no limit of its own now.", guest);
 	else

@@ -87,9 +87,7 @@ __attribute__((format(printf, 5, 6))) static struct log_event *add_event(struct 
 
 static const char *format_duration(long long ms)
 {
-	char text[32];
-
-	return arena_printf("%s", format_age((ms + 500) / 1000, text, sizeof(text)));
+	return format_age((ms + 500) / 1000);
 }
 
 /* True if the record's host has logged this at about the same time. */

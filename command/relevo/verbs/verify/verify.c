@@ -147,7 +147,6 @@ static void describe_resource(const struct verify *verify, int mirror)
 	const char *hosts = plan_host_list(cluster, cluster_mirror_nodes(cluster, mirror));
 	struct plan plan = { 0 };
 	struct replicas replicas;
-	char duration[64];
 
 	if (verify_find_replicas(verify, mirror, &replicas) < 0) {
 		cli_report(replicas.resource, "cannot be verified now: %s", replicas.why);
@@ -160,8 +159,7 @@ static void describe_resource(const struct verify *verify, int mirror)
 	} else {
 		cli_print_line(stdout, "  %s: %s on %s, about %s", replicas.resource,
 			format_size(replicas.total_size), hosts,
-			format_age(replicas.total_size / options.rate + 1, duration,
-				sizeof(duration)));
+			format_age(replicas.total_size / options.rate + 1));
 	}
 }
 
