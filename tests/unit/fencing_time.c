@@ -77,15 +77,14 @@ static void test_cases(void)
 int main(void)
 {
 	const struct fencing_context context = { .conf = RING("", "", "") };
-	char command[256];
 
 	test_cases();
 	same(fencing_time(make_cib(WAIT_20, "", ""), "kvm-1", FAILURE_SITE, &context), 26600,
 		"the detection is included");
 	same(fencing_time_of_both(2000, 28000), 28000, "two nodes take as long as the slower one");
 	same(fencing_time_of_both(PERSON, 28000), PERSON, "and need a person if one does");
-	fencing_watchdog_command(make_cib("", "", ""), context.conf, command, sizeof(command));
-	same_text(command, "on kvm-1, run: relevo join kvm-2 --vote=qnetd:HOST --watchdog",
+	same_text(fencing_watchdog_command(make_cib("", "", ""), context.conf),
+		"on kvm-1, run: relevo join kvm-2 --vote=qnetd:HOST --watchdog",
 		"two hosts are told to add a vote");
 	return done();
 }

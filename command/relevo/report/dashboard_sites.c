@@ -260,13 +260,10 @@ static void print_downtime(
 static void print_site_loss(const struct cluster_query *query, const struct forecast_site *site,
 	const struct outcome *all, FILE *to)
 {
-	char command[REASON_MAX];
-
 	html_printf(to, "<p class=\"advice\">If the whole site is lost, with its fence devices: ");
 	if (forecast_needs_person(site, FAILURE_SITE)) {
-		fencing_watchdog_command(
-			query->cluster.cib, query->corosync_conf, command, sizeof(command));
-		html_printf(to, "<strong>failover is manual.</strong> To change that, %s", command);
+		html_printf(to, "<strong>failover is manual.</strong> To change that, %s",
+			fencing_watchdog_command(query->cluster.cib, query->corosync_conf));
 	} else {
 		html_printf(to, "automatic failover");
 		print_downtime(site, all, FAILURE_SITE, to);

@@ -236,15 +236,11 @@ bool status_site_loss_needs_person(const struct cluster_query *query)
 
 const char *status_manual_failover_note(const struct cluster_query *query)
 {
-	char command[REASON_MAX];
-
-	fencing_watchdog_command(
-		query->cluster.cib, query->corosync_conf, command, sizeof(command));
 	return arena_printf(
 		"%s does not fail over until an administrator confirms that it is off. To change that, %s",
 		status_has_sites(&query->cluster) ? "A site that is lost with its fence devices"
 						  : "A host that loses power with its fence device",
-		command);
+		fencing_watchdog_command(query->cluster.cib, query->corosync_conf));
 }
 
 bool status_has_site_bound_service(const struct cluster_query *query)

@@ -61,7 +61,7 @@ static void find_lowest_nodes(const xmlNode *cib, const char *ret_names[2])
 }
 
 /* relevo join lists the sites first in corosync.conf, but the quorum node can have a lower ID. */
-void fencing_watchdog_command(const xmlNode *cib, const char *conf, char *text, size_t size)
+const char *fencing_watchdog_command(const xmlNode *cib, const char *conf)
 {
 	struct corosync_node listed[2];
 	const char *names[2];
@@ -72,7 +72,7 @@ void fencing_watchdog_command(const xmlNode *cib, const char *conf, char *text, 
 		names[0] = listed[0].name;
 		names[1] = listed[1].name;
 	}
-	snprintf(text, size, "on %s, run: relevo join %s%s --watchdog", names[0],
+	return arena_printf("on %s, run: relevo join %s%s --watchdog", names[0],
 		names[1] ? names[1] : "HOST",
 		!names[1] || (conf && !watchdog_suits_quorum(conf)) ? " --vote=qnetd:HOST" : "");
 }

@@ -25,7 +25,7 @@ long fencing_time(const xmlNode *cib, const char *node, enum failure failure,
 /* The time of two nodes that fail together. */
 long fencing_time_of_both(long one, long other);
 
-/* The command that adds watchdog fencing, with the host to run it on. */
-void fencing_watchdog_command(const xmlNode *cib, const char *conf, char *text, size_t size);
+/* The command that adds watchdog fencing, with the host to run it on; in the arena. */
+const char *fencing_watchdog_command(const xmlNode *cib, const char *conf);
 
 #endif

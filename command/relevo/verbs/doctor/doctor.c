@@ -220,7 +220,6 @@ static void print_failover(const struct doctor *doctor, FILE *to)
 {
 	static const char *const failures[] = { "If a host fails", "If a site is lost" };
 	const char *conf = doctor->facts ? doctor->facts->corosync_conf : NULL;
-	char command[REASON_MAX];
 
 	if (cluster_has_single_node(doctor->cib))
 		fputs("The cluster has one host, so nothing fails over.\n", to);
@@ -237,9 +236,9 @@ static void print_failover(const struct doctor *doctor, FILE *to)
 			print_fencing_obstacle(doctor, to);
 			continue;
 		}
-		fencing_watchdog_command(doctor->cib, conf, command, sizeof(command));
 		fputs(failures[failure], to);
-		print_text(to, ", failover is manual. To change that, ", command);
+		print_text(to, ", failover is manual. To change that, ",
+			fencing_watchdog_command(doctor->cib, conf));
 	}
 }
 

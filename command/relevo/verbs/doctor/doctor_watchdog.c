@@ -35,10 +35,7 @@ static bool find_timeouts(const struct doctor *doctor, struct cluster_timeouts *
 
 static void advise_join(struct doctor *doctor)
 {
-	char command[REASON_MAX];
-
-	fencing_watchdog_command(doctor->cib, corosync_conf(doctor), command, sizeof(command));
-	doctor_advise(doctor, "%s", command);
+	doctor_advise(doctor, "%s", fencing_watchdog_command(doctor->cib, corosync_conf(doctor)));
 }
 
 void check_watchdog(struct doctor *doctor)

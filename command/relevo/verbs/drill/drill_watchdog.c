@@ -60,8 +60,8 @@ static enum exit_code check_node(struct relocation *relocation)
 	if (!fence_has_watchdog(cib, name)) {
 		auto_free char *conf = corosync_conf_load();
 
-		fencing_watchdog_command(cib, conf, why, sizeof(why));
-		return cli_error(0, why, "'%s' has no watchdog fencing", name);
+		return cli_error(0, fencing_watchdog_command(cib, conf),
+			"'%s' has no watchdog fencing", name);
 	}
 	state = call_host(relocation, name, shell_command(SCRIPT " state"), why);
 	if (!state)
