@@ -26,25 +26,15 @@ static time_t read_time(const xmlNode *element, const char *attribute)
 	return strptime(xml_get(element, attribute), "%Y-%m-%dT%H:%M:%SZ", &tm) ? timegm(&tm) : 0;
 }
 
-static time_t find_end(const xmlNode *element)
+/* The latest end in the timed elements at or below this one. `is_timed`: it is within one. */
+static time_t find_end(const xmlNode *element, bool is_timed)
 {
-	time_t latest = read_time(element, "end"), found;
+	time_t latest, found;
 
+	is_timed |= strncmp(xml_get(element, "id"), TIMED_PREFIX, strlen(TIMED_PREFIX)) == 0;
+	latest = is_timed ? read_time(element, "end") : 0;
 	xml_each (child, element, NULL) {
-		found = find_end(child);
-		latest = found > latest ? found : latest;
-	}
-	return latest;
-}
-
-static time_t find_expiry(const xmlNode *element)
-{
-	time_t latest = 0, found;
-
-	if (strncmp(xml_get(element, "id"), TIMED_PREFIX, strlen(TIMED_PREFIX)) == 0)
-		return find_end(element);
-	xml_each (child, element, NULL) {
-		found = find_expiry(child);
+		found = find_end(child, is_timed);
 		latest = found > latest ? found : latest;
 	}
 	return latest;
@@ -55,12 +45,12 @@ static time_t find_standby_end(const xmlDoc *cib)
 {
 	const xmlNode *configuration = xml_child(xmlDocGetRootElement(cib), "configuration");
 
-	return find_expiry(xml_child(configuration, "nodes"));
+	return find_end(xml_child(configuration, "nodes"), false);
 }
 
 time_t timed_constraints_expiry(const xmlDoc *cib)
 {
-	return find_expiry(xml_child(xmlDocGetRootElement(cib), "configuration"));
+	return find_end(xml_child(xmlDocGetRootElement(cib), "configuration"), false);
 }
 
 /* An earlier relocation may have left constraints, which have expired before the others. */
@@ -70,7 +60,7 @@ bool timed_constraints_next_home(const xmlDoc *cib, struct timed_home *home)
 
 	do
 		home->element = next_location(cib, TIMED_PREFIX "home-", home->element);
-	while (home->element && !home->with_expired && find_end(home->element) <= time(NULL));
+	while (home->element && !home->with_expired && find_end(home->element, true) <= time(NULL));
 	rule = xml_child(home->element, "rule");
 	home->resource = xml_get(home->element, "rsc");
 	home->node = xml_get(xml_child(rule, "expression"), "value");
@@ -84,8 +74,8 @@ static time_t find_away_end(const xmlDoc *cib)
 	time_t latest = find_standby_end(cib);
 
 	for (const xmlNode *ban = NULL; (ban = next_location(cib, TIMED_PREFIX "away-", ban));)
-		if (find_end(ban) > latest)
-			latest = find_end(ban);
+		if (find_end(ban, true) > latest)
+			latest = find_end(ban, true);
 	return latest;
 }
 
@@ -149,7 +139,7 @@ bool relocation_read_timed(const xmlDoc *cib, time_t now, struct relocation_mark
 	const xmlNode *element = relocation_marker_read(cib, TIMED_PREFIX, ret);
 
 	/* An older release leaves an expired marker in place when it begins a relocation. */
-	if (element && find_end(element) > now)
+	if (element && find_end(element, true) > now)
 		return true;
 	*ret = blank_marker;
 	infer_marker(cib, now, ret);
