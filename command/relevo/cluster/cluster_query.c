@@ -260,21 +260,25 @@ static void make_forecasts(struct cluster_query *query, bool reads_disks)
 		make_forecast(query, &query->host[i], &query->fencing);
 }
 
+const struct forecast_site *cluster_query_site(const struct cluster_query *query, const char *site)
+{
+	for (int i = 0; i < query->sites; i++)
+		if (strcmp(query->site[i].site, site) == 0)
+			return &query->site[i];
+	return NULL;
+}
+
 const struct forecast_site *cluster_query_forecast(
 	const struct cluster_query *query, int node, enum failure failure)
 {
 	const struct cluster_node *failing = &query->cluster.node[node];
 
-	if (failure == FAILURE_HOST &&
-		node_set_count(cluster_site_nodes(&query->cluster, failing->site)) > 1) {
-		for (int i = 0; i < query->hosts; i++)
-			if (host_name_equal(query->host[i].host, failing->name))
-				return &query->host[i];
-		return NULL;
-	}
-	for (int i = 0; i < query->sites; i++)
-		if (strcmp(query->site[i].site, failing->site) == 0)
-			return &query->site[i];
+	if (failure != FAILURE_HOST ||
+		node_set_count(cluster_site_nodes(&query->cluster, failing->site)) == 1)
+		return cluster_query_site(query, failing->site);
+	for (int i = 0; i < query->hosts; i++)
+		if (host_name_equal(query->host[i].host, failing->name))
+			return &query->host[i];
 	return NULL;
 }
 

@@ -54,6 +54,9 @@ int cluster_query_with_status(
 
 void cluster_query_free(struct cluster_query *query);
 
+/* The forecast for the loss of a site, or NULL. */
+const struct forecast_site *cluster_query_site(const struct cluster_query *query, const char *site);
+
 /* The forecast for this kind of failure of a node, or NULL. */
 const struct forecast_site *cluster_query_forecast(
 	const struct cluster_query *query, int node, enum failure failure);

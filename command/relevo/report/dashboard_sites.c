@@ -306,12 +306,10 @@ static void print_what_if(const struct cluster_query *query, int number, FILE *t
 	static const enum forecast_kind order[] = { FORECAST_ENDS, FORECAST_MOVES, FORECAST_LEAVES,
 		FORECAST_STAYS };
 	const char *name = query->cluster.site[number];
-	const struct forecast_site *site = query->site;
+	const struct forecast_site *site = cluster_query_site(query, name);
 	struct outcome all;
 
-	while (site < query->site + query->sites && strcmp(site->site, name) != 0)
-		site++;
-	if (site == query->site + query->sites || !query->cluster.quorate)
+	if (!site || !query->cluster.quorate)
 		return;
 	all = count_outcome(query, site);
 	if (site->unanswered || !(all.moves + all.ends + all.leaves + all.stays))

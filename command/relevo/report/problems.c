@@ -279,15 +279,6 @@ static void advise_outage(
 			service->name, NULL);
 }
 
-/* True if the service may run only at the site of a failing host. */
-static bool is_bound_to_site(const struct cluster_query *query, const char *site, int service)
-{
-	for (int i = 0; i < query->sites; i++)
-		if (strcmp(query->site[i].site, site) == 0)
-			return query->site[i].result[service].cause == CAUSE_SITE;
-	return false;
-}
-
 /*
  * A service that is bound to its site is meant to end with it, so only the failure of its host
  * counts. For any other, the line about the site covers its hosts.
@@ -296,10 +287,11 @@ static bool is_outage(
 	const struct cluster_query *query, const struct forecast_site *site, int service)
 {
 	const struct forecast *one = &site->result[service];
+	const struct forecast_site *whole = cluster_query_site(query, site->site);
 
 	return one->kind == FORECAST_ENDS && one->cause != CAUSE_MEMORY &&
 	       one->cause != CAUSE_SITE && one->cause != CAUSE_LOCAL &&
-	       (!site->host || is_bound_to_site(query, site->site, service));
+	       (!site->host || (whole && whole->result[service].cause == CAUSE_SITE));
 }
 
 static void find_in_forecast(struct finder *finder, const struct forecast_site *site)
