@@ -39,14 +39,8 @@ void html_put_lines(FILE *to, const char *text)
 
 void html_put_base64(FILE *to, const void *data, size_t size)
 {
-	enum { CHUNK = 3 * 256 }; /* a multiple of 3, so that only the last chunk is padded */
-	char text[BASE64_ENCODE_RAW_LENGTH(CHUNK)];
-	const uint8_t *bytes = data;
+	char *text = arena_alloc(BASE64_ENCODE_RAW_LENGTH(size) + 1);
 
-	for (size_t done = 0; done < size; done += CHUNK) {
-		size_t length = size - done < CHUNK ? size - done : CHUNK;
-
-		base64_encode_raw(text, length, bytes + done);
-		fwrite(text, 1, BASE64_ENCODE_RAW_LENGTH(length), to);
-	}
+	base64_encode_raw(text, size, data);
+	fputs(text, to);
 }

@@ -292,7 +292,6 @@ static struct entries list_entries(const struct cluster_state *cluster, long lon
 	struct activity *upgrade = activities_find(all, ACTIVITY_UPGRADE, NULL);
 	struct entries entries = { 0 };
 	node_set upgraded = { 0 };
-	char names[CELL];
 
 	for (const struct activity *one = upgrade; one; one = one->next)
 		node_set_add(&upgraded, cluster_node_number(cluster, one->node));
@@ -303,11 +302,10 @@ static struct entries list_entries(const struct cluster_state *cluster, long lon
 		entries.each[entries.count++] = describe_drain(cluster, *drain, upgraded, now);
 	if (!upgrade || !node_set_any(upgraded))
 		return entries;
-	status_nodes(cluster, upgraded, names, sizeof(names));
 	entries.each[entries.count++] = (struct entry){ *upgrade,
 		states[upgrade->state].of_relocation,
 		arena_printf("The rolling upgrade of %s %s; repeat its --command, if it had one",
-			names, states[upgrade->state].phrase) };
+			status_node_list(cluster, upgraded), states[upgrade->state].phrase) };
 	return entries;
 }
 

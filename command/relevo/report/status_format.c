@@ -14,12 +14,12 @@
 #include "cluster/votes.h"
 #include "ring/ring_ask.h"
 
-void status_nodes(const struct cluster_state *cluster, node_set set, char *text, size_t size)
+const char *status_nodes(const struct cluster_state *cluster, node_set set, size_t size)
 {
+	char *text = arena_alloc(size);
 	int left = node_set_count(set);
 	size_t used = 0;
 
-	*text = '\0';
 	for (int i = 0; i < cluster->nodes && used < size; i++) {
 		const char *name = cluster->node[i].name;
 		size_t reserve = left > 1 ? sizeof(" and 1000 more") : 1;
@@ -28,19 +28,17 @@ void status_nodes(const struct cluster_state *cluster, node_set set, char *text,
 			continue;
 		if (used && used + strlen(", ") + strlen(name) + reserve > size) {
 			snprintf(text + used, size - used, " and %d more", left);
-			return;
+			break;
 		}
 		used += (size_t)snprintf(text + used, size - used, "%s%s", used ? ", " : "", name);
 		left--;
 	}
+	return text;
 }
 
 const char *status_node_list(const struct cluster_state *cluster, node_set set)
 {
-	char *text = arena_alloc(CELL);
-
-	status_nodes(cluster, set, text, CELL);
-	return text;
+	return status_nodes(cluster, set, CELL);
 }
 
 bool status_is_pool(const struct cluster_state *cluster)
@@ -137,13 +135,13 @@ static const char *explain_absence(
 
 const char *status_place(const struct cluster_state *cluster, const struct cluster_service *service)
 {
-	char nodes[CELL / 2]; /* the rest is for remarks */
 	const char *text;
 
 	if (!node_set_any(service->on))
 		return explain_absence(cluster, service);
-	status_nodes(cluster, service->on, nodes, sizeof(nodes));
-	text = arena_printf("%s%s", nodes, service->lost ? " (lost)" : "");
+	/* The rest of the cell is for remarks. */
+	text = arena_printf("%s%s", status_nodes(cluster, service->on, CELL / 2),
+		service->lost ? " (lost)" : "");
 	for (int i = 0; i < cluster->nodes; i++) {
 		long left = service_open_connections(cluster, service, i);
 
@@ -183,7 +181,6 @@ const char *status_describe_forecast(
 {
 	const struct forecast_site *site = find_worst(query, service, failure);
 	const struct forecast *one = site ? &site->result[service] : NULL;
-	char nodes[CELL / 2];
 
 	if (site && (site->is_pending || site->unanswered) && one->kind == FORECAST_NONE)
 		return "unknown";
@@ -203,8 +200,8 @@ const char *status_describe_forecast(
 	case FORECAST_MOVES:
 		if (forecast_needs_person(site, failure))
 			return "manual failover";
-		status_nodes(&query->cluster, one->on, nodes, sizeof(nodes));
-		return arena_printf("moves to %s in %ld%s s%s", nodes,
+		return arena_printf("moves to %s in %ld%s s%s",
+			status_nodes(&query->cluster, one->on, CELL / 2),
 			forecast_downtime(site, service, failure) / 1000 + 1,
 			one->ms < 0 ? "+" : "", one->cause == CAUSE_MEMORY ? ", OVERCOMMITS" : "");
 	}
@@ -259,12 +256,13 @@ const char *status_seconds_note(const struct cluster_query *query)
 		       : "Times are estimated from fencing and the duration of each last start, without failure detection";
 }
 
-/*
- * Prints what is known without Pacemaker: Corosync's membership, and the VMs in ringd's list, which
- * may be NULL.
- */
-static void print_without_pacemaker(const struct votes *votes, const char *guests, FILE *to)
+void status_rest(struct cluster_query *query, const struct deadline *deadline, FILE *to)
 {
+	const struct votes *votes = &query->votes;
+	char why[REASON_MAX];
+	const char *guests =
+		query->ring ? arena_own(ring_ask("list", "", deadline, why, sizeof(why))) : NULL;
+
 	for (int i = 0; i < votes->count; i++) {
 		plain_pad(to, votes->node[i].name, 16);
 		fputs(" is a member, according to corosync\n", to);
@@ -283,14 +281,4 @@ static void print_without_pacemaker(const struct votes *votes, const char *guest
 		}
 		guests += length + (guests[length] == '\n');
 	}
-}
-
-void status_rest(struct cluster_query *query, const struct deadline *deadline, FILE *to)
-{
-	char why[REASON_MAX];
-	auto_free char *guests = NULL;
-
-	if (query->ring)
-		guests = ring_ask("list", "", deadline, why, sizeof(why));
-	print_without_pacemaker(&query->votes, guests, to);
 }

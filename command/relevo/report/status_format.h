@@ -10,8 +10,8 @@
 
 #define CELL 512 /* the most bytes that a cell of a table takes */
 
-/* "a, b"; or "a, b and 7 more" if not all fit. */
-void status_nodes(const struct cluster_state *cluster, node_set set, char *text, size_t size);
+/* "a, b"; or "a, b and 7 more" if not all fit into `size` bytes. */
+const char *status_nodes(const struct cluster_state *cluster, node_set set, size_t size);
 
 /* The same for the size of a cell. */
 const char *status_node_list(const struct cluster_state *cluster, node_set set);

@@ -39,11 +39,6 @@ bool status_node_memory(
 	return true;
 }
 
-static void advise_memory(struct finder *finder)
-{
-	set_advice(finder, remedy, NULL);
-}
-
 /* If a host has room for the service and is missing from its allow list, advises adding it. */
 static bool advise_join(struct finder *finder, const struct cluster_service *service,
 	const struct forecast_site *lost, const char **ret_hint)
@@ -75,7 +70,7 @@ void find_overcommitted_node(struct finder *finder, int node)
 
 	if (room >= 0 || cluster->node[node].memory < 0)
 		return;
-	advise_memory(finder);
+	set_advice(finder, remedy, NULL);
 	report_problem(finder, PROBLEM_MEMORY, about_node(finder, cluster->node[node].name),
 		"is overcommitted: its VMs need %s more memory than it has", memory_format(-room));
 }
@@ -130,7 +125,7 @@ bool find_unplaced_service(struct finder *finder, const struct cluster_service *
 	if (!missing)
 		return false;
 	if (!advise_join(finder, service, NULL, &hint))
-		advise_memory(finder);
+		set_advice(finder, remedy, NULL);
 	report_problem(finder, PROBLEM_NOT_RUNNING, about_resource(service->name),
 		"does not run: no host has room for it, %s of memory is missing%s",
 		memory_format(missing), hint);
@@ -177,19 +172,17 @@ void find_memory_shortfalls(struct finder *finder, const struct forecast_site *s
 
 	for (enum shortage shortage = 0; shortage <= SHORTAGE_OVERCOMMITS; shortage++) {
 		struct affected all = list_shortage(cluster, site->result, shortage);
-		char targets[CELL / 2];
 		const char *size, *names = words_summarize(&all.names, NAMES_SHOWN), *hint = "";
 
 		if (!all.names.count)
 			continue;
-		advise_memory(finder);
+		set_advice(finder, remedy, NULL);
 		for (int i = 0; i < cluster->services && shortage == SHORTAGE_NO_ROOM; i++)
 			if (site->result[i].cause == CAUSE_MEMORY &&
 				classify(&site->result[i]) == shortage &&
 				advise_join(finder, &cluster->service[i], site, &hint))
 				break;
 		size = memory_format(all.missing);
-		status_nodes(cluster, all.targets, targets, sizeof(targets));
 		if (shortage == SHORTAGE_NO_ROOM)
 			report_problem(finder, PROBLEM_MEMORY, about_failure(finder, site),
 				"if it failed now, %s would not fit: %s of memory is missing%s",
@@ -201,6 +194,6 @@ void find_memory_shortfalls(struct finder *finder, const struct forecast_site *s
 		else
 			report_problem(finder, PROBLEM_MEMORY, about_failure(finder, site),
 				"if it failed now, %s would start, but overcommit %s: %s of memory is missing",
-				names, targets, size);
+				names, status_nodes(cluster, all.targets, CELL / 2), size);
 	}
 }
