@@ -53,46 +53,34 @@ static const struct param options[] = {
 	{ .more = common_options },
 };
 
-/* The metrics. `ret_error` is 0, or -errno if the cluster did not answer. */
-static const char *collect_metrics(const struct deadline *deadline, int *ret_error)
+/*
+ * The metrics, or the dashboard that follows the one `before`. This also updates the outage log.
+ * `ret_error` is 0, or -errno if the cluster did not answer.
+ */
+static const char *query_and_render(
+	bool as_dashboard, const char *before, const struct deadline *deadline, int *ret_error)
 {
 	struct cluster_query query;
 	struct arena_text text;
 	char why[REASON_MAX];
 	long long now = time(NULL);
 	FILE *to = arena_text_open(&text);
+	int r = *ret_error = cluster_query_with_forecasts(&query, why);
+	json_t *outage_log = r == 0 ? outage_log_record(&query.cluster, now, deadline) : NULL;
 
-	*ret_error = cluster_query_with_forecasts(&query, why);
-	if (*ret_error == 0) {
-		json_t *outage_log = outage_log_record(&query.cluster, now, deadline);
-
+	if (r == 0 && as_dashboard)
+		dashboard_print(&query, outage_log, now, to);
+	else if (r == 0)
 		prometheus_print(&query, outage_log, now, to);
-		json_decref(outage_log);
-	} else {
+	else if (as_dashboard)
+		dashboard_print_down(&query, why, before, deadline, to);
+	else
 		prometheus_print_down(to);
+	if (r < 0)
 		cli_error(0, NULL, "%s", why);
-	}
+	json_decref(outage_log);
 	cluster_query_free(&query);
 	return arena_text_close(&text);
-}
-
-/* Queries the cluster and prints the dashboard. This also updates the outage log. */
-static void render_dashboard(const char *before, const struct deadline *deadline, FILE *to)
-{
-	struct cluster_query query;
-	char why[REASON_MAX];
-	long long now = time(NULL);
-
-	if (cluster_query_with_forecasts(&query, why) == 0) {
-		json_t *outage_log = outage_log_record(&query.cluster, now, deadline);
-
-		dashboard_print(&query, outage_log, now, to);
-		json_decref(outage_log);
-	} else {
-		dashboard_print_down(&query, why, before, deadline, to);
-		cli_error(0, NULL, "%s", why);
-	}
-	cluster_query_free(&query);
 }
 
 /* True if another request has just rendered the dashboard. */
@@ -114,13 +102,11 @@ static const char *get_dashboard(const struct deadline *deadline, size_t *ret_si
 	auto_close int locked = r < 0 ? r : file_lock(CACHE_LOCK, deadline);
 	const char *before = arena_own(file_text(CACHE_FILE, DASHBOARD_MAX, ret_size)), *text;
 	struct deadline query_deadline = deadline_in(cli_options.timeout);
-	struct arena_text page;
 
 	if (before && (locked == -ETIMEDOUT || is_cache_fresh()))
 		return before;
-	render_dashboard(before, &query_deadline, arena_text_open(&page));
-	text = arena_text_close(&page);
-	*ret_size = page.size;
+	text = query_and_render(true, before, &query_deadline, &r);
+	*ret_size = strlen(text);
 	if (locked >= 0)
 		file_write(CACHE_FILE, text, *ret_size, 0600);
 	return text;
@@ -139,7 +125,7 @@ static enum exit_code serve_request(const struct deadline *deadline)
 	if (status == 200 && request.wants_dashboard) {
 		text = get_dashboard(deadline, &size);
 	} else if (status == 200) {
-		text = collect_metrics(deadline, &r);
+		text = query_and_render(false, NULL, deadline, &r);
 		size = strlen(text);
 	}
 	if (status < 0)
@@ -158,7 +144,7 @@ static enum exit_code run(char *const operands[])
 	(void)operands;
 	if (metrics.http)
 		return serve_request(deadline);
-	text = collect_metrics(deadline, &r);
+	text = query_and_render(false, NULL, deadline, &r);
 	if (!metrics.output)
 		fputs(text, stdout);
 	else if (output_file_write(metrics.output, text, strlen(text)) != EXIT_OK)
