@@ -357,6 +357,9 @@ start_pool() {
 	crm_attribute --name placement-strategy --update balanced
 	run -1 status
 	has '^! a: .* would not run: .* utilization cpu'
+	settle --node-fail a
+	run -1 status
+	has '^! (one|two): does not run: no host has enough of the utilization cpu left'
 }
 
 # bats test_tags=night
