@@ -4,7 +4,6 @@
 
 #include <stdio.h>
 
-#include "base/cleanup.h"
 #include "cli/arena.h"
 
 const char *format_bytes(char ret[24], long long bytes)

@@ -3,8 +3,6 @@
 #ifndef RELEVO_FORMAT_H
 #define RELEVO_FORMAT_H
 
-#include <stddef.h>
-
 /* Formats a size, such as "20 GiB". */
 const char *format_bytes(char ret[24], long long bytes);
 const char *format_size(long long bytes); /* the same in the arena */

@@ -3,7 +3,6 @@
 #include "report/html.h"
 
 #include <nettle/base64.h>
-#include <stdint.h>
 
 #include "cli/common.h"
 #include "cli/plain.h"

@@ -3,7 +3,6 @@
 #include "report/status_format.h"
 
 #include "cli/common.h"
-#include "cli/format.h"
 #include "cli/plain.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
