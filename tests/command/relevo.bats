@@ -515,7 +515,7 @@ watched() { # TIMES
 	[[ $output == *" starting "*"may be waiting for its turn"* ]] || fail "$output"
 	CIB_file=$BATS_FILE_TMPDIR/cib.xml run -1 relevo status # where nothing has been started yet
 	[[ $output == *$'\n'"! g1: does not run: its DRBD resource 'm1' is not up"$'\n'* ]] || fail "$output"
-	[[ $output == *$'\n'"! m1: does not run: it waits until a is fenced"$'\n'* ]] || fail "$output"
+	[[ $output == *$'\n'"! m1: does not run: this partition has no quorum"$'\n'* ]] || fail "$output"
 }
 
 # bats test_tags=night

@@ -2,7 +2,7 @@
 /* image_source: any last sector can be examined, and a footer fits one file length at most. */
 #include <string.h>
 
-#include "command/relevo/guest/image_source.h"
+#include "command/relevo/guest/images/image_source.h"
 #include "input.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

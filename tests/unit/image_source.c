@@ -3,7 +3,7 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "command/relevo/guest/image_source.h"
+#include "command/relevo/guest/images/image_source.h"
 #include "tap.h"
 
 #define DISK_SIZE (1LL << 32)

@@ -13,7 +13,7 @@
 #include "cluster/fencing/pill_time.h"
 #include "cluster/fencing/watchdog_state.h"
 #include "cluster/forecast.h"
-#include "cluster/forecast_jobs.h"
+#include "cluster/forecasts/forecast_jobs.h"
 #include "cluster/history.h"
 #include "cluster/local_firmware.h"
 #include "cluster/node_status.h"

@@ -34,6 +34,15 @@ static const struct cluster_service *find_awaited(
 	return NULL;
 }
 
+static const char *describe_awaited(const struct cluster_service *awaited)
+{
+	if (awaited->drbd >= 0)
+		return arena_printf("its DRBD resource '%.100s' is %s", awaited->name,
+			awaited->wanted ? "not up" : "stopped");
+	return arena_printf("it needs '%.100s', which %s", awaited->name,
+		awaited->wanted ? "does not run" : "is stopped");
+}
+
 static const char *explain_awaited(struct finder *finder, const struct cluster_service *awaited)
 {
 	if (awaited->wanted)
@@ -42,11 +51,7 @@ static const char *explain_awaited(struct finder *finder, const struct cluster_s
 	else
 		set_advice(finder, "This starts it, and then the services that depend on it.",
 			"relevo", "start", awaited->name, NULL);
-	if (awaited->drbd >= 0)
-		return arena_printf("its DRBD resource '%.100s' is %s", awaited->name,
-			awaited->wanted ? "not up" : "stopped");
-	return arena_printf("it needs '%.100s', which %s", awaited->name,
-		awaited->wanted ? "does not run" : "is stopped");
+	return describe_awaited(awaited);
 }
 
 static const char *find_cluster_cause(struct finder *finder, const struct cluster_service *service)
@@ -160,7 +165,7 @@ const char *down_reason_find(struct finder *finder, const struct cluster_service
 
 	if (!cluster->quorate) {
 		set_advice(finder, "It may run on the unreachable nodes.", NULL);
-		return "this partition has no quorum";
+		return awaited ? describe_awaited(awaited) : "this partition has no quorum";
 	}
 	if (awaited)
 		return explain_awaited(finder, awaited);

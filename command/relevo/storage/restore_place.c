@@ -16,7 +16,7 @@
 #include "base/file.h"
 #include "cli/common.h"
 #include "guest/guest_xml.h"
-#include "guest/image.h"
+#include "guest/images/image.h"
 #include "storage/disk_copy.h"
 #include "storage/overwrite_proof.h"
 

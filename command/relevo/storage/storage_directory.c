@@ -12,7 +12,7 @@
 #include "guest/guest_read.h"
 #include "guest/guest_steps.h"
 #include "guest/hypervisor.h"
-#include "guest/image_source.h"
+#include "guest/images/image_source.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
 #include "remote/shell.h"

@@ -11,7 +11,7 @@
 #include "base/digest.h"
 #include "base/file.h"
 #include "cli/common.h"
-#include "guest/image.h"
+#include "guest/images/image.h"
 #include "guest/vm_definition.h"
 #include "libvirt/virt_xml.h"
 #include "storage/backups/backup_manifest.h"

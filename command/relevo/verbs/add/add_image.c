@@ -13,8 +13,8 @@
 #include "base/file.h"
 #include "base/json.h"
 #include "cli/common.h"
-#include "guest/image.h"
-#include "guest/image_source.h"
+#include "guest/images/image.h"
+#include "guest/images/image_source.h"
 #include "verbs/add/add_context.h"
 
 #define SECTOR    512

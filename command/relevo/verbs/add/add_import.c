@@ -13,7 +13,7 @@
 #include "guest/firmware_store.h"
 #include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
-#include "guest/image.h"
+#include "guest/images/image.h"
 #include "guest/vm_definition.h"
 #include "guest/xl_config.h"
 #include "libvirt/virt_xml.h"

@@ -11,7 +11,7 @@
 #include "base/child.h"
 #include "cli/common.h"
 #include "guest/guest_identity.h"
-#include "guest/image_source.h"
+#include "guest/images/image_source.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"

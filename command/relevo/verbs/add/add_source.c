@@ -14,7 +14,7 @@
 #include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
 #include "guest/hypervisor.h"
-#include "guest/image_source.h"
+#include "guest/images/image_source.h"
 #include "guest/vm_definition.h"
 #include "remote/plan.h"
 #include "remote/reply.h"

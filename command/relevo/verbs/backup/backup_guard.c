@@ -11,7 +11,7 @@
 
 #include "cli/common.h"
 #include "guest/hypervisor.h"
-#include "guest/image.h"
+#include "guest/images/image.h"
 #include "verbs/backup/backup_retention.h"
 
 /* libvirt and the guest agent may be slow, even to refuse. */

@@ -3,7 +3,7 @@
 #include "verbs/backup/backup_restic.h"
 
 #include "cli/common.h"
-#include "guest/image.h"
+#include "guest/images/image.h"
 #include "storage/backups/restic.h"
 #include "storage/disk_copy.h"
 

@@ -9,7 +9,7 @@
 
 #include "cli/common.h"
 #include "guest/firmware_file.h"
-#include "guest/image.h"
+#include "guest/images/image.h"
 #include "guest/storage_users.h"
 #include "storage/backups/backup_files.h"
 #include "storage/backups/backup_manifest.h"

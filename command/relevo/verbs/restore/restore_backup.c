@@ -6,7 +6,7 @@
 
 #include "base/file.h"
 #include "cli/common.h"
-#include "guest/image.h"
+#include "guest/images/image.h"
 #include "storage/backups/backup_manifest.h"
 #include "storage/backups/restic.h"
 #include "storage/restore_place.h"

@@ -14,7 +14,7 @@
 #include "cli/common.h"
 #include "cli/subcommand.h"
 #include "guest/guest.h"
-#include "guest/image.h"
+#include "guest/images/image.h"
 #include "guest/storage_users.h"
 #include "remote/disk_places.h"
 #include "storage/backups/backup_files.h"

@@ -4,7 +4,7 @@
 
 #include "base/state.h"
 #include "cli/common.h"
-#include "guest/image.h"
+#include "guest/images/image.h"
 #include "storage/backups/backup_files.h"
 #include "storage/backups/backup_stream.h"
 #include "storage/backups/restic.h"

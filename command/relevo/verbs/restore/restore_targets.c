@@ -11,7 +11,7 @@
 #include "cluster/session.h"
 #include "drbd/drbd.h"
 #include "guest/host_list.h"
-#include "guest/image.h"
+#include "guest/images/image.h"
 #include "guest/storage_users.h"
 #include "storage/backups/backup_files.h"
 #include "storage/overwrite_proof.h"

@@ -3,7 +3,7 @@
  * forecast_jobs: the background process holds the lock JOB, and the state JOB has its identity and
  * the digest of its CIB. It is ended as soon as a caller has seen another CIB.
  */
-#include "cluster/forecast_jobs.h"
+#include "cluster/forecasts/forecast_jobs.h"
 
 #include <signal.h>
 #include <sys/wait.h>

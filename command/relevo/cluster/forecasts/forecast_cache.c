@@ -3,7 +3,7 @@
  * forecast_cache: only root can read the file. It has {"version": 2, "answers": {"DIGEST QUESTION":
  * {"at": S, "said": XML}}}, with S in seconds since boot.
  */
-#include "cluster/forecast_cache.h"
+#include "cluster/forecasts/forecast_cache.h"
 
 #include <fnmatch.h>
 #include <sys/stat.h>

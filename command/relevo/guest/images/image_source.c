@@ -4,7 +4,7 @@
  * (block/vpc.c), and the geometry is usually smaller than the disk. The driver's option
  * force_size_calc makes it use the size in the footer.
  */
-#include "guest/image_source.h"
+#include "guest/images/image_source.h"
 
 #include <stdint.h>
 

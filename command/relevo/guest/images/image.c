@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* image: runs qemu-img to copy and measure images, and sha256sum to verify a backup. */
-#include "guest/image.h"
+#include "guest/images/image.h"
 
 #include <dirent.h>
 #include <fcntl.h>

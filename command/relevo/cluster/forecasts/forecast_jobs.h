@@ -6,7 +6,7 @@
 #ifndef RELEVO_FORECAST_JOBS_H
 #define RELEVO_FORECAST_JOBS_H
 
-#include "cluster/forecast_cache.h"
+#include "cluster/forecasts/forecast_cache.h"
 #include "cluster/scheduler.h"
 
 /*
