@@ -56,8 +56,37 @@ cleaned() { # LINE...
 	add_crash a db
 	write_cib
 	clears 3 start web --limit=1s
-	cleaned '--node a --name last-failure-web#monitor_10000 --update 1700000004' \
+	cleaned '--node a --name relevo-cleared-web#monitor --update 1 1700000004' \
 		'--node a --name fail-count-web#monitor_10000 --delete' '--refresh --force --resource r0-mirror --node b'
+}
+
+@test "only relevo's own mark hides a failed monitor, and only that one" {
+	add_drbd r0 Connected
+	add_vm web r0
+	add_records a web domain "$(record web_last_failure_0 monitor 10000 4 1)" "$(record web_last_0 start 0 6 0)"
+	for pair in "last-failure-web#monitor_10000' value='1700000004" "relevo-cleared-web#monitor' value='1 1700000003"; do
+		ATTRIBUTES['a']="<nvpair id='mark' name='$pair'/>"
+		write_cib
+		run -1 relevo status
+		output_has 'web: monitor failed on a'
+	done
+	sed -i 's/1 1700000003/1 1700000004/' cib.xml
+	run relevo status
+	[[ $output != *'monitor failed'* ]] || fail "$output"
+}
+
+@test "a failure from which a replica has not recovered yet is not cleared" {
+	add_drbd r0 Connected
+	for stop in '' "$(record r0-mirror_last_0 stop 0 -1 193 | sed "s/op-status='0'/op-status='-1'/")"; do
+		HISTORY['a']=''
+		add_records a r0-mirror mirror "$(record r0-mirror_monitor_10000 monitor 10000 4 0)" \
+			"$(record r0-mirror_last_failure_0 monitor 10000 4 5)" "$stop"
+		ATTRIBUTES['a']=''
+		add_count a 'r0-mirror#monitor_10000'
+		write_cib
+		run -2 relevo recover r0 --print
+		output_has 'no split brain'
+	done
 }
 
 @test "a VM that is not monitored since a failed migration is probed on all nodes" {

@@ -317,22 +317,37 @@ const char *history_reword(const char *reason, char *text, size_t size)
 	return text;
 }
 
+const char *history_cleared_attribute(const xmlNode *record)
+{
+	return arena_printf("relevo-cleared-%s#%s", xml_get(record->parent, "id"),
+		xml_get(record, "operation"));
+}
+
+const char *history_cleared_value(const xmlNode *record)
+{
+	return arena_printf("1 %lld", time_of(record));
+}
+
 /*
- * True if only the fail count was deleted (cleanup_steps.h, refused_start.h), so that Pacemaker
- * never clears the record. It counts no failed migrations, so the time tells a later one apart.
+ * True if relevo has deleted the fail count (cleanup_steps.h, refused_start.h), so that Pacemaker
+ * never clears the record. A missing count alone proves that only for a start: Pacemaker does not
+ * count every failure with on-fail=ignore.
  */
 static bool is_forgiven(const xmlNode *record)
 {
 	const xmlNode *node_state = record->parent->parent->parent->parent;
 	const xmlNode *attributes = xml_child(node_state, "transient_attributes");
-	const char *key = arena_printf("%s#%s_%ld", xml_get(record->parent, "id"),
-		xml_get(record, "operation"), atol(xml_get(record, "interval")));
-	const char *last =
-		cib_option(attributes, "instance_attributes", arena_printf("last-failure-%s", key));
+	const char *start = arena_printf("%s#start_0", xml_get(record->parent, "id"));
+	const char *mark =
+		cib_option(attributes, "instance_attributes", history_cleared_attribute(record));
 
-	return last && (xml_is(record, "operation", "start") || atoll(last) >= time_of(record)) &&
-	       cib_score(cib_option(
-		       attributes, "instance_attributes", arena_printf("fail-count-%s", key))) == 0;
+	if (mark && strcmp(mark, history_cleared_value(record)) == 0)
+		return true;
+	return xml_is(record, "operation", "start") &&
+	       cib_option(
+		       attributes, "instance_attributes", arena_printf("last-failure-%s", start)) &&
+	       cib_score(cib_option(attributes, "instance_attributes",
+		       arena_printf("fail-count-%s", start))) == 0;
 }
 
 /* pacemaker keeps the last failure of a resource in a record of its own, NAME_last_failure_0. */
@@ -403,6 +418,18 @@ bool history_is_last_action(const xmlNode *record)
 	return true;
 }
 
+/* All results of a recurring monitor have one call id. Within a second, a failure counts as later.
+ */
+static bool is_later(const xmlNode *record, const xmlNode *other)
+{
+	long order = atol(xml_get(record, "call-id")) - atol(xml_get(other, "call-id"));
+
+	if (order)
+		return order > 0;
+	return time_of(record) != time_of(other) ? time_of(record) > time_of(other)
+						 : !found_running(record);
+}
+
 const xmlNode *history_last_action(const xmlNode *node_state, const char *resource)
 {
 	const xmlNode *last = NULL;
@@ -410,7 +437,7 @@ const xmlNode *history_last_action(const xmlNode *node_state, const char *resour
 	xml_each (record, next_entry(node_state, resource, NULL), "lrm_rsc_op")
 		if (xml_is(record, "op-status", "-1"))
 			return record;
-		else if (!last || atol(xml_get(record, "call-id")) > atol(xml_get(last, "call-id")))
+		else if (!last || is_later(record, last))
 			last = record;
 	return last;
 }

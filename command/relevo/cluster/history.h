@@ -71,6 +71,10 @@ const xmlNode *history_next_failed_migration(const xmlNode *node_state, const xm
 /* True if no other action of the resource has followed on that node, and none is pending. */
 bool history_is_last_action(const xmlNode *record);
 
+/* The transient attribute of its node, and its value, that mark a failure's record as cleared. */
+const char *history_cleared_attribute(const xmlNode *record);
+const char *history_cleared_value(const xmlNode *record);
+
 /* The resource's pending action on that node, or else its latest; or NULL. */
 const xmlNode *history_last_action(const xmlNode *node_state, const char *resource);
 

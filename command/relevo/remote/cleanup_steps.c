@@ -62,6 +62,14 @@ static enum cleanup_method choose_method(const xmlNode *cib, const struct failur
 		is_active |= history_shows_active(other);
 		has_arrived |= history_has_departure(state, found->id, found->node);
 	}
+	/* The cluster is still recovering it, so the failure may yet ban it from the node. */
+	if (found->records && xml_is(last, "op-status", "-1") &&
+		!xml_is(last, "operation", "monitor"))
+		return CLEANUP_NOTHING;
+	/* Only a new monitor shows whether a fence device works again, and nothing depends on it.
+	 */
+	if (found->records && xml_is(cib_agent(primitive), "class", "stonith"))
+		return CLEANUP_PROBE;
 	if (!found->records || history_shows_active(last))
 		return CLEANUP_COUNTS;
 	/* The cluster is recovering the replica, and stops its VM first. */
@@ -143,10 +151,9 @@ static void add_commands(struct commands *commands, const struct failures *found
 				"crm_resource --quiet --cleanup --force --resource %s --node %s --operation %s --interval %ldms",
 				found->id, found->node, action, interval);
 		else
-			shell_add(commands,
-				"attrd_updater --node %s --name last-failure-%s#%s_%ld --update %lld",
-				found->node, found->id, action, interval,
-				atoll(xml_get(found->record[i], "last-rc-change")));
+			shell_add(commands, "attrd_updater --node %s --name %s --update %s",
+				found->node, history_cleared_attribute(found->record[i]),
+				history_cleared_value(found->record[i]));
 	}
 	for (int i = 0; i < found->counts; i++)
 		shell_add(commands, "attrd_updater --node %s --name %s --delete", found->node,

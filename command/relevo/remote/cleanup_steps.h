@@ -5,9 +5,9 @@
  * A cleanup by crm_resource erases the whole history of a resource on a node, whichever operation
  * it names (clear_rsc_history). Until the probe has ended, a running resource then looks stopped,
  * and what depends on it may restart. So a resource that has recovered on a node only loses its
- * fail counts there, and history.h no longer returns such a failure. A degraded monitor is no
- * failure. Nothing is cleared on a node that is not a member, or while a failed stop awaits
- * fencing.
+ * fail counts there, and gets a mark by which history.h no longer returns that failure. A degraded
+ * monitor is no failure. Nothing is cleared on a node that is not a member, or while a failed stop
+ * awaits fencing.
  */
 #ifndef RELEVO_CLEANUP_STEPS_H
 #define RELEVO_CLEANUP_STEPS_H

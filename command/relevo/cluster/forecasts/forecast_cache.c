@@ -107,7 +107,7 @@ static void hash_element(struct reading *reading, const xmlNode *element)
 	if (is_irrelevant(reading, element))
 		return;
 	reading->is_timed |= xml_named(element, "date_expression") ||
-			     strncmp(xml_get(element, "name"), "last-failure-", 13) == 0;
+			     strncmp(xml_get(element, "name"), "fail-count-", 11) == 0;
 	hash_text(&reading->hash, (const char *)element->name);
 	for (const xmlAttr *attribute = element->properties; attribute;
 		attribute = attribute->next) {
