@@ -556,7 +556,7 @@ static enum exit_code remove_guest(struct plan *plan, const struct guest *guest)
 		const struct words absent = absent_hosts_list(guest);
 
 		cli_report(guest->name,
-			"its files stay on the hosts that are off (%s); when they are back, repeat this command",
+			"its definition stays on the hosts that are off (%s), where nothing uses it any more",
 			words_join(&absent, ", "));
 	}
 	code = plan_execute(plan);
@@ -578,11 +578,14 @@ static enum exit_code read_and_remove_guest(const char *name)
 
 	if (code == EXIT_OK)
 		code = drbd_check_not_moving(&guest);
-	if (code == EXIT_OK && guest.missing && guest.mirrors)
+	if (code == EXIT_OK && guest.missing &&
+		(guest.mirrors || guest_is_defined(&guest, guest.source) ||
+			guest_has_xl_file(&guest, guest.primitive)))
 		code = cli_error(0,
 			"try again when it is back, or after relevo leave if it is gone for good",
-			"'%s' is missing: it would return with a DRBD replica of '%s'",
-			guest.missing, name);
+			"'%s' is missing: it would return with %s of '%s'", guest.missing,
+			guest.mirrors ? "a DRBD replica" : "libvirt's or xl's own definition",
+			name);
 	if (code == EXIT_OK)
 		code = absent_hosts_check(&plan, &guest);
 	if (code == EXIT_OK)
