@@ -365,6 +365,24 @@ static enum exit_code check_options(struct add *add)
 
 #define DEFAULT_MEMORY (1LL << 30) /* without --memory and --like */
 
+/*
+ * The hosts that were off when a VM of this name was removed, and still have its definition. That
+ * is assumed only if another host lacks the file, and if nothing else of the VM is in use.
+ */
+static struct words list_stale_hosts(const struct guest *guest)
+{
+	struct words stale = { 0 }, none = { 0 };
+
+	for (int i = 0; i < guest->count && guest->xml; i++) {
+		if (*reply_text(guest->reply[i], "file"))
+			words_add(&stale, guest->hosts[i]);
+		if (guest_identify_domain(guest, i) != GUEST_NO_DOMAIN)
+			return none;
+	}
+	return stale.count == guest->count || guest->mirrors || guest_is_unfinished(guest) ? none
+											   : stale;
+}
+
 /* Refuses a name for which either host already has a definition or a libvirt domain. */
 static enum exit_code check_name_unused(const struct guest *guest)
 {
@@ -372,7 +390,7 @@ static enum exit_code check_name_unused(const struct guest *guest)
 		struct words others = guest_list_other_definitions(guest, i);
 		const char *file = reply_text(guest->reply[i], "file");
 
-		if (*file && !strstr(file, GUEST_UNFINISHED))
+		if (*file && !strstr(file, GUEST_UNFINISHED) && !list_stale_hosts(guest).count)
 			return cli_error(0, "choose another name, or remove it",
 				"there is a file '%s' on '%s'", guest->file, guest->hosts[i]);
 		if (add_options.adopt && host_name_equal(guest->hosts[i], guest->self))
@@ -514,6 +532,21 @@ static bool creates_variables(const struct add *add)
 	return add->variables && !add_options.adopt;
 }
 
+static void plan_stale_files(struct add *add, const char *hosts, const struct words *seed)
+{
+	const struct guest *guest = &add->guest;
+	struct plan_step *step;
+
+	proof_require_same_guest(&add->plan, guest);
+	step = plan_add_step(&add->plan, hosts, "relevo_remove_seed %s %p", guest->uuid, seed);
+	if (creates_variables(add))
+		shell_add(&step->run, "relevo_rename_if_present %s %s.kept", add->variables,
+			add->variables);
+	shell_add(&step->run, "relevo_rename_if_present %s %s.replaced", guest->file, guest->file);
+	add_note(add, "the definition of an earlier VM on %s is kept as %s.replaced", hosts,
+		guest->file);
+}
+
 /*
  * Makes sure that the files which the plan writes, and a rollback removes, do not exist: before the
  * user is asked, and again under the lock, because another command may have run meanwhile.
@@ -521,7 +554,7 @@ static bool creates_variables(const struct add *add)
 static void plan_free_paths(struct add *add)
 {
 	const struct guest *guest = &add->guest;
-	struct words seed = add_seed_files(add);
+	struct words seed = add_seed_files(add), stale = list_stale_hosts(guest);
 	struct commands check = { 0 };
 	bool is_unfinished = guest_is_unfinished(guest);
 
@@ -531,7 +564,9 @@ static void plan_free_paths(struct add *add)
 		shell_add(&check, "relevo_check_absent %s", guest->file);
 	if (add_has_seed())
 		shell_add(&check, "relevo_check_seed_replaceable %s %p", guest->uuid, &seed);
-	if (check.text)
+	if (stale.count)
+		plan_stale_files(add, words_join(&stale, " "), &seed);
+	else if (check.text)
 		plan_add_check(&add->plan, guest->all, "a file is in the way", check);
 	if (is_unfinished) {
 		proof_require_same_guest(&add->plan, guest);
