@@ -48,7 +48,8 @@ static enum exit_code check_hosts(
 	struct capabilities capabilities;
 
 	if (guest_read_new(&all, guest->id, &wish) != EXIT_OK ||
-		guest_check_own_definition(&all) != EXIT_OK ||
+		(strncmp(guest->file, "/etc/", 5) != 0 && /* otherwise it is replaced, and kept */
+			guest_check_own_definition(&all) != EXIT_OK) ||
 		guest_check_memory(&all, guest_defined_memory(guest->text)) != EXIT_OK)
 		return EXIT_REFUSED;
 	for (int i = 0; i < hosts->count; i++)
