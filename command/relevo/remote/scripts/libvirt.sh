@@ -45,6 +45,18 @@ relevo_check_path() (
 	[ -e "$1" ] || relevo_fail "there is no '$1' (copy it there)"
 )
 
+# PATH DISK...: PATH can be the CD of a VM with these disks.
+relevo_check_medium() (
+	medium=$1
+	shift
+	relevo_check_path "$medium" || exit
+	[ -f "$medium" ] || [ -b "$medium" ] || relevo_fail "'$medium' is neither a file nor a block device (name an ISO image)"
+	for disk; do
+		# shellcheck disable=SC3013 # dash, bash and busybox have -ef
+		[ ! "$medium" -ef "$disk" ] || relevo_fail "'$medium' is a disk of the VM (name an ISO image)"
+	done
+)
+
 # STATE-FILE: prints the number of the Xen guest that the agent has recorded, if it runs. libvirt does not know one that
 # xl has started.
 relevo_find_xen_guest() (

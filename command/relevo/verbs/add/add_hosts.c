@@ -261,12 +261,12 @@ static enum exit_code check_iso(const struct add *add, const char *path)
 
 	if (!path)
 		return EXIT_OK;
-	reply = host_run(
-		add->guest.self, add->home, shell_command("test -r %s", path), 20000, NULL);
+	reply = host_run(add->guest.self, add->home, shell_command("relevo_check_medium %s", path),
+		20000, NULL);
 	if (reply)
 		return EXIT_OK;
-	return cli_error(0, "copy it there, or choose another --home", "there is no '%s' on '%s'",
-		path, add->home);
+	return cli_error(0, "copy it there, or choose another --home",
+		"there is no file or block device '%s' on '%s'", path, add->home);
 }
 
 enum exit_code add_choose_home(struct add *add)
