@@ -295,6 +295,7 @@ started_before() { # RESOURCE [OPTION of crm_simulate...]
 	web_runs "$(cd_drive $seed hda)"
 	refused 'no CD drive' change web cdrom=-
 	refused "no '/run/none.iso'" change web cdrom=/run/none.iso
+	refused 'neither a file nor a block device' change web cdrom=/run
 	plan change web cdrom=/run/tools.iso
 	has "$(input ^relevo_replace_private)" "$seed" /run/tools.iso 'dev="sdd"'
 	run -1 grep update-device plan
