@@ -75,10 +75,22 @@ static void rewrite_apart(const struct edit *edit)
 			mates.count ? words_join(&mates, ", ") : "no VM");
 }
 
+/* The hosts that have a ban which relevo join lifts. */
+static struct words list_unprepared(const struct edit *edit)
+{
+	struct words hosts = { 0 };
+
+	xml_each (one, edit->entries->constraints, "rsc_location")
+		if (xml_is(one, "rsc", edit->id) && constraints_is_unprepared(one))
+			words_add_once(&hosts, xml_get(one, "node"));
+	return hosts;
+}
+
 /* `host` is NULL for no home. The new home gets the score of the old one. */
 static enum exit_code set_home(const struct edit *edit, const char *host)
 {
 	const char *old = constraints_home(edit->vm), *found;
+	const struct words unprepared = list_unprepared(edit);
 	long score = constraints_home_score(edit->vm);
 
 	if (host && !(host = host_require_in_cib(edit->entries->cib, host)))
@@ -86,6 +98,9 @@ static enum exit_code set_home(const struct edit *edit, const char *host)
 	if (host && node_verdict_lasting(edit->vm, host) == NODE_BANNED)
 		return cli_error(0, "hosts= or replica= changes its hosts",
 			"'%s' may not run on '%s'", edit->id, host);
+	if (host && words_contain(&unprepared, host))
+		return cli_error(0, arena_printf("on another host, run relevo join %s first", host),
+			"'%s' is not prepared for '%s'", host, edit->id);
 	old = arena_printf("%s", old ? old : "");
 	each_constraint(one, edit)
 	{
@@ -168,7 +183,7 @@ static enum exit_code write_list(
 	xml_remove((xmlNode *)allow_list_find(edit->vm));
 	entries_restrict(edit->entries, edit->id, words_join(hosts, " "),
 		is_pool ? HOST_LIST_POOL : HOST_LIST_FIXED);
-	change_describe(edit->change, "", "it may run on %s", words_join(hosts, ", "));
+	change_describe(edit->change, "", "its hosts are %s", words_join(hosts, ", "));
 	for (int i = 0; i < added->count; i++)
 		if (node_verdict_lasting(edit->vm, added->word[i]) == NODE_BANNED)
 			return cli_error(0,
@@ -231,6 +246,7 @@ static enum exit_code set_hosts(const struct edit *edit)
 static enum exit_code apply_settings(const struct edit *edit)
 {
 	const struct change_request *const *given = edit->given;
+	struct words unprepared;
 
 	if (given[CHANGE_LIVE])
 		set_meta(edit, edit->vm, "allow-migrate",
@@ -243,6 +259,11 @@ static enum exit_code apply_settings(const struct edit *edit)
 		rewrite_apart(edit);
 	if ((given[CHANGE_ZONE] || given[CHANGE_HOSTS]) && set_hosts(edit) != EXIT_OK)
 		return EXIT_REFUSED;
+	unprepared = list_unprepared(edit);
+	for (int i = 0; i < unprepared.count; i++)
+		change_describe(edit->change, "",
+			"it cannot run on %s until you have run relevo join %s", unprepared.word[i],
+			unprepared.word[i]);
 	return given[CHANGE_HOME] ? set_home(edit, given[CHANGE_HOME]->argument) : EXIT_OK;
 }
 
