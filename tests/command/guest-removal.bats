@@ -255,7 +255,8 @@ steps() { # PATTERN
 	cp bin/drbdsetup connected
 	sed 's/Inconsistent/Consistent/; s/:Connected/:Connecting/; s/peer-disk:UpToDate/peer-disk:DUnknown/' connected >bin/drbdsetup
 	plan remove shop --keep-disk
-	[ "$(steps lvremove)" = "kvm-02 lvremove /dev/vg/r0" ]
+	[ -z "$(steps lvremove)" ]
+	has "$(cat said)" "each remaining replica of 'r0' stays"
 	sed -i '2s/kvm-01/kvm-02/' bin/drbdsetup
 	plan remove shop --keep-disk
 	[ "$(steps 'lvremove|drbdadm down')" = "kvm-01 drbdadm kvm-02 drbdadm" ]

@@ -60,12 +60,15 @@ static bool is_plain_disk(const struct guest *guest, const struct host_volume *v
 	return false;
 }
 
-/* Such a replica may have been written since an interrupted run has given it up. */
-static bool is_up_alone(const struct drbd_replica *replica)
+bool guest_is_up_alone(const struct guest *guest, const char *mirror)
 {
-	const struct drbd *state = drbd_host_state(replica->host, replica->mirror);
+	for (int i = 0; i < guest->count; i++) {
+		const struct drbd *state = drbd_host_state(&guest->facts[i], mirror);
 
-	return state && !drbd_good_peer(state);
+		if (state && !drbd_good_peer(state))
+			return true;
+	}
+	return false;
 }
 
 bool guest_keeps_volume(
@@ -83,7 +86,7 @@ bool guest_keeps_volume(
 		return true;
 	if (is_given_up(guest, volume))
 		return replica && volume_same(replica->backing, volume->path) &&
-		       is_up_alone(replica);
+		       guest_is_up_alone(guest, replica->mirror);
 	return !replica ||
 	       (volume_same(replica->backing, volume->path) && is_chosen(guest, replica));
 }

@@ -66,8 +66,7 @@ static bool risks_good_replica(const struct guest *guest, bool keep, const char 
 			guest, keep, (int)(replica->host - guest->facts), volume);
 		deletes |= !is_kept;
 		state = drbd_host_state(replica->host, mirror);
-		/* A good replica that has come up without its peer is only Consistent. */
-		if (state && !(is_kept && state->disk == DRBD_CONSISTENT))
+		if (state)
 			is_doubtful |= !is_kept || state->disk != DRBD_UPTODATE;
 	}
 	return deletes && is_doubtful;
@@ -148,6 +147,12 @@ enum exit_code drbd_removal_check(struct plan *plan, const struct guest *guest, 
 		struct replica_request request = replica_request_for(guest, REPLICA_KEEP,
 			guest->mirror[i], list_keeping_hosts(guest, guest->mirror[i]));
 
+		if (keep && guest_find_tagged(guest, -1, GUEST_TAG_REMOVING) &&
+			guest_is_up_alone(guest, guest->mirror[i]) &&
+			!needs_sync(guest, keep, guest->mirror[i]))
+			cli_report(guest->name,
+				"each remaining replica of '%s' stays, because it may have been written since the interruption",
+				guest->mirror[i]);
 		if (needs_sync(guest, keep, guest->mirror[i]) && !replica_prove(plan, &request))
 			return EXIT_REFUSED;
 	}
