@@ -128,7 +128,7 @@ xen_tools_file() { # NAME [LINE...]
 	mount -t tmpfs tmpfs /sys/kernel/security
 	mkdir -p /sys/kernel/security/apparmor /etc/apparmor.d/local
 	echo 'libvirtd (enforce)' >/sys/kernel/security/apparmor/profiles
-	refused 'AppArmor forbids' add web --image=system.qcow2
+	refused "add the line '/usr/libexec/xen-qemu-system-i386 PUx,'" add web --image=system.qcow2
 	allow_qemu() { sh -ec ". $TESTS/../command/relevo/remote/scripts/xen.sh; relevo_xen_allow_qemu"; }
 	stand_in apparmor_parser false
 	run -1 allow_qemu
@@ -246,6 +246,18 @@ xen_tools_file() { # NAME [LINE...]
 	refused '/etc/xen/one, /etc/xen/two' add old --adopt
 	xen_domain old xen '' >old.xml
 	refused 'only if it is an xl configuration' add old --adopt --import=old.xml
+}
+
+@test "a Xen VM gets its CD without force or a policy, and needs it on all hosts" {
+	use_xen
+	mkdir media
+	touch shared/shop.raw media/tools.iso
+	shop_runs hvm "$(drive "$WORK/shared/shop.raw" hda ide)<disk type='file' device='cdrom'><target dev='hdc' bus='ide'/></disk>"
+	plan change shop cdrom="$WORK/media/tools.iso"
+	has "$(input ^relevo_replace_private) $(steps)" tools.iso update-device
+	lacks "$(input ^relevo_replace_private) $(steps)" startupPolicy --force
+	sed -i "s|\$hide|&[ \$2 != kvm-02 ] \|\| mount -t tmpfs none $WORK/media; |" bin/ssh
+	refused kvm-02 change shop cdrom="$WORK/media/tools.iso"
 }
 
 @test "change never truncates or zeroes what a Xen VM may use" {

@@ -38,7 +38,7 @@ relevo_xen_check_qemu() (
 	program=$(relevo_xen_find_qemu)
 	[ -n "$program" ] || relevo_fail 'there is no QEMU for Xen (install the package qemu-system-xen)'
 	[ "$program" != /usr/libexec/xen-qemu-system-i386 ] || ! relevo_xen_is_qemu_forbidden ||
-		relevo_fail "AppArmor forbids libvirtd to start QEMU (on another host, run relevo join $(uname -n))"
+		relevo_fail "AppArmor forbids libvirtd to start QEMU (add the line '$program PUx,' to /etc/apparmor.d/local/usr.sbin.libvirtd, and run apparmor_parser -r /etc/apparmor.d/usr.sbin.libvirtd)"
 )
 
 # PATH
