@@ -523,13 +523,26 @@ settings() {
 	refused 'may still run' remove web
 	switch_on 2
 	switch_off 2
-	relevo change web priority=3 --yes
+	relevo change web priority=3 "iso=$WORK/empty.iso" --yes
 	run -1 grep unprepared cib.xml
 	run -0 relevo change web vcpus=1 disk=+8M --yes
 	has "$output" 'relevo join kvm-02'
 	grep -F /dev/san/web-vdb /etc/relevo/web.xml
 	relevo change web vdb=- --yes
 	switch_on 2
+	refused 'relevo join kvm-02' change web home=kvm-02
+	run -0 relevo change web hosts=kvm-01,kvm-02 --yes
+	has "$output" 'until you have run relevo join kvm-02'
+	# The outdated definition is not used even if the host with the current one is banned for good.
+	cp cib.xml allowed.xml
+	cp bin/ssh ssh
+	sed -i "s|</constraints>|<rsc_location id='never' rsc='web' node='kvm-01' score='-INFINITY'/>&|" cib.xml
+	sed 's|<name>|<title>outdated</title>&|' /etc/relevo/web.xml >outdated.xml
+	sed -i "s|\$hide|&[ \$2 != kvm-02 ] \|\| mount --bind $WORK/outdated.xml /etc/relevo/web.xml; |" bin/ssh
+	plan change web vcpus=2
+	has "$(cat said)" 'on kvm-02 differs from that on kvm-01, which is used'
+	cp ssh bin/ssh
+	cp allowed.xml cib.xml
 	crm_resource --resource web --meta --delete-parameter target-role
 	[ "$(places web kvm-01)" = nowhere ]
 	crm_resource --resource web --meta --set-parameter target-role --parameter-value Stopped
@@ -543,6 +556,7 @@ settings() {
 	cp tags lvm/volumes/web/tags
 	run -0 relevo remove web --yes
 	has "$output" 'off (kvm-02)'
+	lacks "$output" repeat
 	[ -z "$(ls lvm/volumes)" ]
 	run -1 grep -E '<primitive|<rsc_location' cib.xml
 }
@@ -555,4 +569,28 @@ settings() {
 	meanwhile relevo_is_released 'cp online.xml cib.xml'
 	run -2 relevo change web vcpus=1 --yes
 	has "$output" 'kvm-03 is back'
+	switch_off 3
+	define web ''
+	refused "libvirt's or xl's own definition" remove web
+}
+
+@test "the definition that a host has kept of a removed VM blocks neither add nor hosts=" {
+	pool "" "" ""
+	enter web --hosts=kvm-01,kvm-02
+	touch shared/web.qcow2
+	ln -s shared/web.qcow2 link
+	refused 'is a disk of the VM' change web cdrom="$WORK/link"
+	mkdir stale
+	sed -E 's|<uuid>[^<]*|<uuid>7d2f6c11-9a0b-4b7e-8c52-3a5d8c1a7d02|' /etc/relevo/web.xml >stale/web.xml
+	sed -i "s|\$hide|&[ \$2 != kvm-03 ] \|\| mount --bind $WORK/stale /etc/relevo; |" bin/ssh
+	plan change web hosts=kvm-01,kvm-02,kvm-03
+	pool "" "" ""
+	rm shared/web.qcow2
+	refused 'there is a file' add web $IMAGE --folder="$WORK/shared"
+	rm /etc/relevo/web.xml
+	plan add web $IMAGE --folder="$WORK/shared" --memory=256M
+	has "$(cat said)" 'earlier VM on kvm-03'
+	mv stale/web.xml /etc/relevo/
+	run_steps '^relevo_(remove_seed 7d2f|rename_if_present)'
+	[ "$(ls /etc/relevo)" = web.xml.replaced ]
 }
