@@ -240,6 +240,19 @@ migration_addresses() {
 	[ "$(grep -c 'enable .*--now relevo-notify.timer' units)" = 2 ]
 }
 
+@test "a member's notification settings are replaced only by newer ones" {
+	is_current() { # OUR-TIME THEIR-SETTINGS
+		echo "{\"version\": 1, \"created\": $1}" >ours.json
+		stand_in ssh "echo '$2'"
+		# shellcheck disable=SC2016 # for the inner shell
+		sh -c '. "$1"; relevo_has_current_notifications kvm-02 ours.json' - "$TESTS/../command/relevo/remote/scripts/corosync.sh"
+	}
+	is_current 5 '{"created": 5}'
+	is_current 5 '{"created": 6}'
+	run -1 is_current 5 '{"created": 4}'
+	run -1 is_current 0 ''
+}
+
 @test "a device is tested on the port that the fencer will use" {
 	stand_in fence_socket "grep '^port=' >>$PWD/ports; exit 0"
 	plan kvm-02 '--fence=kvm-01: fence_socket pcmk_host_map=kvm-01:1,2; kvm-02: fence_socket pcmk_host_map=kvm-02:3,4'

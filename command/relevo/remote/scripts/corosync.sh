@@ -208,6 +208,14 @@ relevo_qdevice_get_certificate() (
 	corosync-qdevice-net-certutil -M -c "$own/cluster-$2.crt"
 )
 
+# HOST FILE: succeeds if the host has notification settings that are no older than those of this host.
+relevo_has_current_notifications() (
+	pattern='s/.*"created": *\([0-9]*\).*/\1/p'
+	settings=$(ssh -n "$1" cat "$2" 2>/dev/null) && [ -n "$settings" ] || exit
+	theirs=$(printf '%s\n' "$settings" | sed -n "$pattern") ours=$(sed -n "$pattern" "$2")
+	[ "${theirs:-0}" -ge "${ours:-0}" ]
+)
+
 # FILE TIMER: a failed test is no reason to keep the host out of the cluster, or to leave its timer off,
 # because relevo status reports a failed delivery and the next node takes over.
 relevo_start_notifications() (

@@ -195,7 +195,8 @@ void join_plan_notifications(struct join *join)
 		step = plan_add_step(&join->plan, join->self,
 			"relevo_copy_existing %s /etc/relevo " NOTIFY_CONFIG, host->name);
 		if (!host->is_new) /* a member's settings may be the newer ones */
-			step->done = shell_command("ssh -n %s test -s " NOTIFY_CONFIG, host->name);
+			step->done = shell_command(
+				"relevo_has_current_notifications %s " NOTIFY_CONFIG, host->name);
 		step = plan_add_step(&join->plan, host->name,
 			"relevo_start_notifications " NOTIFY_CONFIG " " NOTIFY_TIMER);
 		step->title = arena_printf("setting up the notifications on %s", host->name);
