@@ -202,11 +202,21 @@ it = json.load(sys.stdin)
 (web,) = it["services"]
 assert (web["disks"][0]["source"], web["hosts"], it["problems"]) == ("/srv/web.img", ["a", "b"], []), it'
 	run -1 relevo status shop
-	says "shop.xml cannot be read on this host"
+	says "no current and readable $PWD/shop.xml"
 	says "! shop: does not run"
 	run -2 relevo status wbe
 	says "no VM or service 'wbe'"
 	run -2 relevo status web --html
+}
+
+@test "status NAME does not trust the definition of a host that has missed a change" {
+	pool "a b c" "$(vm web)" "<rsc_location id='web.unprepared.a' rsc='web' node='a' score='-INFINITY'/>"
+	echo "<domain><name>web</name><devices><disk><source file='/srv/old.img'/></disk></devices></domain>" >web.xml
+	printf '#!/bin/sh\nCIB_file=%s exec /usr/sbin/cibadmin "$@"\n' "$CIB_file" >bin/cibadmin
+	chmod 755 bin/cibadmin
+	run -1 env -u CIB_file relevo status web
+	says "no current and readable"
+	says "! a: is not prepared for web"
 }
 
 @test "VMs are sorted by name, before other services" {

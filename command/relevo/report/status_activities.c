@@ -118,12 +118,14 @@ static void find_unprepared_hosts(struct finder *finder)
 		return;
 	xml_each (ban, constraints, "rsc_location") {
 		const char *node = xml_get(ban, "node");
+		struct problem_subject subject = about_node(finder, node);
 
 		if (!constraints_is_unprepared(ban))
 			continue;
+		subject.resource = xml_get(ban, "rsc");
 		set_advice(finder, "Run this on another host. It says what is missing.", "relevo",
 			"join", node, NULL);
-		report_problem(finder, PROBLEM_UNPREPARED_HOST, about_node(finder, node),
+		report_problem(finder, PROBLEM_UNPREPARED_HOST, subject,
 			"is not prepared for %s, which cannot run there", xml_get(ban, "rsc"));
 	}
 }

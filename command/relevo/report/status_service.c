@@ -12,7 +12,9 @@
 #include "cli/plain.h"
 #include "cluster/constraints.h"
 #include "cluster/memory_use.h"
+#include "cluster/session.h"
 #include "cluster/vm_lookup.h"
+#include "guest/host_list.h"
 #include "guest/vm_definition.h"
 #include "report/problems.h"
 #include "report/status_backends.h"
@@ -63,6 +65,15 @@ static bool select_by_name(struct selection *selection)
 	return true;
 }
 
+static bool is_unprepared(const xmlNode *vm, const char *host)
+{
+	constraints_each (ban, vm, "rsc_location")
+		if (constraints_is_unprepared(ban) && xml_is(ban, "rsc", xml_get(vm, "id")) &&
+			xml_is(ban, "node", host))
+			return true;
+	return false;
+}
+
 /* Passes on the problems of the service, of its hosts, and of the whole cluster. */
 static void filter_problem(void *data, const struct problem *problem)
 {
@@ -86,11 +97,21 @@ static json_t *text_or_null(const char *text)
 	return text && *text ? json_text(text) : json_null();
 }
 
+/* relevo change does not update the definition on a host that the VM has left or is unprepared for.
+ */
+static bool may_be_outdated(const xmlNode *vm)
+{
+	const struct words holders = host_list_holders(vm);
+
+	return !cluster_from_file() &&
+	       (!words_contain(&holders, session_self()) || is_unprepared(vm, session_self()));
+}
+
 static void add_devices(json_t *details, const xmlNode *vm)
 {
 	const char *path = cib_parameter(vm, "config");
 	size_t size;
-	auto_free char *text = file_text(path, DEFINITION_MAX, &size);
+	auto_free char *text = may_be_outdated(vm) ? NULL : file_text(path, DEFINITION_MAX, &size);
 	const struct vm_definition *definition =
 		text ? vm_definition_read(text, size, xml_get(vm, "id")) : NULL;
 
@@ -174,7 +195,8 @@ static void print_devices(const json_t *details, FILE *to)
 		print_field("address", json_string_value(one), to);
 	json_array_foreach (json_object_get(details, "unreadable"), i, one)
 		print_field("disks and cards",
-			arena_printf("unknown, because %s cannot be read on this host",
+			arena_printf(
+				"unknown, because this host has no current and readable %s; ask one of its hosts",
 				json_string_value(one)),
 			to);
 }
