@@ -60,6 +60,14 @@ void guest_new_uuid(char ret[37])
 			bytes[i]);
 }
 
+const char *guest_new_mac(const char *prefix)
+{
+	unsigned char bytes[3];
+
+	fill_random(bytes, sizeof(bytes));
+	return arena_printf("%s:%02x:%02x:%02x", prefix, bytes[0], bytes[1], bytes[2]);
+}
+
 /* Sets the text of a child element, which is created if it is missing. */
 static void set_text(xmlNode *parent, const char *name, const char *text)
 {
@@ -85,15 +93,10 @@ static void set_nvram_path(xmlNode *nvram, const char *path)
 /* 52:54:00 is the MAC prefix of libvirt and qemu. */
 static void renew_nic(xmlNode *nic)
 {
-	unsigned char bytes[3];
-	char address[18];
-
-	fill_random(bytes, sizeof(bytes));
-	snprintf(address, sizeof(address), "52:54:00:%02x:%02x:%02x", bytes[0], bytes[1], bytes[2]);
 	xml_remove_all(nic, "target"); /* the name of the tap device on the host */
 	xml_set(xml_child(xml_child(nic, "virtualport"), "parameters"), "interfaceid", NULL);
 	xml_remove_all(nic, "mac");
-	xml_add(nic, "mac", "address", address, NULL);
+	xml_add(nic, "mac", "address", guest_new_mac("52:54:00"), NULL);
 	if (xml_is(nic, "type", "hostdev"))
 		return;
 	xml_remove_all(nic, "link");

@@ -36,8 +36,9 @@ void guest_xml_move_disk(
  */
 char *guest_xml_write(const char *text, size_t size, const struct guest_xml *guest, bool is_copy);
 
-/* Generates a random UUID. */
+/* Generate a random UUID, and a random MAC address with a prefix of three bytes. */
 void guest_new_uuid(char ret[37]);
+const char *guest_new_mac(const char *prefix);
 
 /* True if a disk has io='io_uring'. The definition may be NULL. */
 bool guest_xml_uses_io_uring(const xmlDoc *definition);

@@ -75,7 +75,8 @@ struct add {
 	const xmlNode *model; /* the VM whose options are copied; or NULL */
 	long long memory;     /* bytes */
 	long vcpus;
-	char uuid[37], mac[18];
+	char uuid[37];
+	const char *mac;
 	const char *bridge;     /* the network of a generated card: see guest/bridges.h */
 	struct words networks;  /* of all cards that are plugged in */
 	const char *variables;  /* the file of its UEFI variables, or NULL */

@@ -39,15 +39,11 @@
 #define OUTPUT_MAX      (1 << 20)
 
 /* Chooses a random MAC address that no VM on its hosts has. */
-static void choose_mac(const struct add *add, char ret[18])
+static const char *choose_mac(const struct add *add)
 {
-	do {
-		char id[37];
+	const char *address = guest_new_mac(guest_hypervisor(&add->guest)->mac_prefix);
 
-		guest_new_uuid(id);
-		snprintf(ret, 18, "%s:%.2s:%.2s:%.2s", guest_hypervisor(&add->guest)->mac_prefix,
-			id, id + 2, id + 4);
-	} while (add_is_in_use(add, ret));
+	return add_is_in_use(add, address) ? choose_mac(add) : address;
 }
 
 /* Without an address in its definition, an imported VM would get another one at each start. */
@@ -56,11 +52,11 @@ static void complete_macs(struct add *add, const xmlNode *domain)
 	for (xmlNode *nic = xml_child(xml_child(domain, "devices"), "interface"); nic;
 		nic = xml_next(nic, "interface")) {
 		const char *old = xml_get(xml_child(nic, "mac"), "address");
-		char address[18];
+		const char *address;
 
 		if (*old && !add_is_in_use(add, old))
 			continue;
-		choose_mac(add, address);
+		address = choose_mac(add);
 		xml_set(xml_child(xml_child(nic, "virtualport"), "parameters"), "interfaceid",
 			NULL);
 		if (*old)
@@ -465,7 +461,7 @@ enum exit_code add_write_definition(struct add *add)
 	xmlNode *domain;
 
 	guest_new_uuid(add->uuid);
-	choose_mac(add, add->mac);
+	add->mac = choose_mac(add);
 	document = code == EXIT_OK ? build_definition(add, &hosts) : NULL;
 	if (!document)
 		return EXIT_REFUSED;

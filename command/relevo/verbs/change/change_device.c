@@ -51,17 +51,6 @@ static bool is_in_other_definition(
 	return false;
 }
 
-/* 52:54:00 is the MAC prefix of libvirt and qemu. */
-static void generate_mac(const struct guest *guest, char ret[18])
-{
-	unsigned char bytes[3];
-
-	while (getrandom(bytes, sizeof(bytes), 0) != sizeof(bytes))
-		;
-	snprintf(ret, 18, "%s:%02x:%02x:%02x", guest_hypervisor(guest)->mac_prefix, bytes[0],
-		bytes[1], bytes[2]);
-}
-
 /* Adds a NIC with the model of the VM's first NIC. Xen hot-plugs no emulated model. */
 static xmlNode *add_nic(const xmlDoc *document, const char *address)
 {
@@ -171,12 +160,11 @@ static enum exit_code attach_nic(
 	xmlNode *nic = change->goal ? find_nic(definition, change->goal)
 				    : find_unplugged_nic(definition, running, bridge);
 	bool is_new = !nic;
-	char address[18];
 
-	if (is_new) {
-		generate_mac(&change->guest, address);
-		nic = add_nic(definition, change->goal ? change->goal : address);
-	}
+	if (is_new)
+		nic = add_nic(definition,
+			change->goal ? change->goal
+				     : guest_new_mac(guest_hypervisor(&change->guest)->mac_prefix));
 	if (bridges_connect(&change->plan, &change->guest, is_new ? nic : NULL, bridge) != EXIT_OK)
 		return EXIT_REFUSED;
 	change->goal = arena_printf("%s", xml_get(xml_child(nic, "mac"), "address"));
