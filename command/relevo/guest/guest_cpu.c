@@ -46,6 +46,23 @@ bool capabilities_differ(const struct capabilities *hosts)
 	return false;
 }
 
+enum exit_code guest_check_equal_cpus(const struct guest *guest, const xmlDoc *definition)
+{
+	const xmlNode *cpu = xml_child(xmlDocGetRootElement(definition), "cpu");
+	struct capabilities hosts;
+	struct words names = { (const char **)guest->hosts, guest->count };
+	enum exit_code code;
+
+	if (!*xml_get(cpu, "mode") || xml_is(cpu, "mode", "custom"))
+		return EXIT_OK;
+	code = capabilities_read(&hosts, guest);
+	if (code != EXIT_OK || !capabilities_differ(&hosts))
+		return code;
+	return cli_error(0, "first give it a model that all provide with cpu=MODEL, and restart it",
+		"'%s' has the CPU mode %s, but '%s' have different CPUs", guest->name,
+		xml_get(cpu, "mode"), words_join(&names, "' and '"));
+}
+
 void guest_choose_machine(xmlNode *domain, const struct capabilities *hosts)
 {
 	xmlNode *type = xml_child(xml_child(domain, "os"), "type");

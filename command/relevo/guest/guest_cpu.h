@@ -20,6 +20,9 @@ enum exit_code capabilities_read(struct capabilities *ret, const struct guest *g
 /* True if two hosts are known to have different CPUs. */
 bool capabilities_differ(const struct capabilities *hosts);
 
+/* A VM that has its host's CPU can migrate only between equal hosts. Refuses others. */
+enum exit_code guest_check_equal_cpus(const struct guest *guest, const xmlDoc *definition);
+
 /* Replaces the aliases "q35" and "pc", and a versioned i440fx, by the oldest version among the
  * hosts. */
 void guest_choose_machine(xmlNode *domain, const struct capabilities *hosts);

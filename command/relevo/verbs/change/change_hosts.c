@@ -42,10 +42,8 @@ static enum exit_code check_hosts(
 {
 	static struct guest all;
 	const char *source = guest->hosts[guest->source];
-	const xmlNode *cpu = xml_child(xmlDocGetRootElement(guest->xml), "cpu");
 	const struct guest_wish wish = { .hosts = arena_printf(
 						 "%s,%s", source, words_join(hosts, ",")) };
-	struct capabilities capabilities;
 
 	if (guest_read_new(&all, guest->id, &wish) != EXIT_OK ||
 		(strncmp(guest->file, "/etc/", 5) != 0 && /* otherwise it is replaced, and kept */
@@ -56,16 +54,7 @@ static enum exit_code check_hosts(
 		if (check_host(&all, guest_host_number(&all, source),
 			    guest_host_number(&all, hosts->word[i]), needs) != EXIT_OK)
 			return EXIT_REFUSED;
-	if (!*xml_get(cpu, "mode") || xml_is(cpu, "mode", "custom"))
-		return EXIT_OK;
-	if (capabilities_read(&capabilities, &all) != EXIT_OK)
-		return EXIT_REFUSED;
-	if (capabilities_differ(&capabilities))
-		return cli_error(0,
-			"give it a model that all hosts have with cpu=MODEL, and restart it",
-			"'%s' has the CPU of its host, and the CPUs of %s differ", guest->name,
-			wish.hosts);
-	return EXIT_OK;
+	return guest_check_equal_cpus(&all, guest->xml);
 }
 
 static void require(struct commands *checks, const char *kind, const char *detail, const char *name)

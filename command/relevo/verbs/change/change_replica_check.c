@@ -332,23 +332,6 @@ static enum exit_code check_free_space(const struct replica_move *move)
 	return EXIT_OK;
 }
 
-/* A VM that has its host's CPU can migrate only between equal hosts. */
-static enum exit_code check_cpu(const struct guest *pair)
-{
-	const xmlNode *cpu = xml_child(xmlDocGetRootElement(pair->xml), "cpu");
-	struct capabilities hosts;
-	enum exit_code code;
-
-	if (!*xml_get(cpu, "mode") || xml_is(cpu, "mode", "custom"))
-		return EXIT_OK;
-	code = capabilities_read(&hosts, pair);
-	if (code != EXIT_OK || !capabilities_differ(&hosts))
-		return code;
-	return cli_error(0, "first give it a model that both provide, with cpu=MODEL",
-		"'%s' has the CPU mode %s, but '%s' and '%s' have different CPUs", pair->name,
-		xml_get(cpu, "mode"), pair->hosts[MOVE_KEPT], pair->hosts[MOVE_TARGET]);
-}
-
 /* The move itself brings the seed and the disks on DRBD. The target must have everything else. */
 static void check_media_and_devices(struct plan *plan, const struct guest *guest)
 {
@@ -388,7 +371,7 @@ static enum exit_code check_start(const struct guest *guest, struct plan *plan)
 					disk->path));
 	check_media_and_devices(plan, &newcomer);
 	guest_check_definition(plan, &newcomer, guest->text);
-	return check_cpu(&newcomer);
+	return guest_check_equal_cpus(&newcomer, guest->xml);
 }
 
 /* QEMU 7.2 does not start without it, and libvirt's trial does not notice. */
