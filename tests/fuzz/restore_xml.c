@@ -7,7 +7,7 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	static struct guest_xml guest, again;
-	auto_free char *changed = NULL;
+	const char *changed = NULL;
 
 	if (guest_xml_read((const char *)data, size, &guest) < 0)
 		return 0;

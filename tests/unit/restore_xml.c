@@ -24,8 +24,8 @@ static bool has(const char *text, const char *words)
 
 static void changes(struct guest_xml *guest)
 {
-	auto_free char *same_guest = guest_xml_write(xml, strlen(xml), guest, false);
-	auto_free char *copy = NULL;
+	const char *same_guest = guest_xml_write(xml, strlen(xml), guest, false);
+	const char *copy = NULL;
 
 	ok(has(same_guest, "<source dev=\"/dev/drbd1\"/>"), "in its place, it has its disk");
 	ok(has(same_guest, "52:54:00:77:00:70") && has(same_guest, "<uuid>" UUID),
@@ -81,7 +81,7 @@ static void renews(void)
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		char text[1024], after[512];
-		auto_free char *copy = NULL;
+		const char *copy = NULL;
 		const char *new;
 
 		snprintf(text, sizeof(text),

@@ -70,14 +70,13 @@ static void set_memory(xmlDoc *cib, const xmlNode *element, long long bytes)
 	else
 		entries_set(&entries, (xmlNode *)element, "utilization", "host_memory",
 			arena_printf("%lld", bytes / MIB));
-	entries_end(&entries);
 }
 
 /* A copy of the CIB. The hosts report the figures that it lacks, as in a cluster of an older
  * release. */
 static xmlDoc *copy_with_figures(const struct guest *guest)
 {
-	xmlDoc *copy = xmlCopyDoc(guest->cib, 1);
+	xmlDoc *copy = arena_own_xml(xmlCopyDoc(guest->cib, 1));
 	const xmlNode *cib = xmlDocGetRootElement(copy);
 
 	for (int i = 0; i < guest->count; i++) {
@@ -111,8 +110,6 @@ static enum exit_code compare(
 	if (change.may_move_vm && !change.stops_vm)
 		code = capacity_check_moves(xmlDocGetRootElement(before),
 			xmlDocGetRootElement(after), guest->name, &change.lines);
-	xmlFreeDoc(before);
-	xmlFreeDoc(after);
 	*ret_lines = change.lines;
 	if (!change.stops_vm)
 		return code;
@@ -134,7 +131,7 @@ enum exit_code guest_check_room(
 	if (!is_needed(guest))
 		return EXIT_OK;
 	before = copy_with_figures(guest);
-	after = xmlCopyDoc(before, 1);
+	after = arena_own_xml(xmlCopyDoc(before, 1));
 	entries_apply(entries, xmlDocGetRootElement(after));
 	return compare(guest, before, after, ret_lines);
 }
@@ -160,7 +157,7 @@ enum exit_code guest_check_growth(
 	if (!is_needed(guest))
 		return EXIT_OK;
 	before = copy_with_figures(guest);
-	after = xmlCopyDoc(before, 1);
+	after = arena_own_xml(xmlCopyDoc(before, 1));
 	set_memory(after, cib_find_primitive(xmlDocGetRootElement(after), guest->id),
 		predict_figure(guest, wanted));
 	return compare(guest, before, after, ret_lines);

@@ -203,7 +203,8 @@ static void write_sysinfo_uuid(const xmlNode *domain, const char *uuid)
 	}
 }
 
-char *guest_xml_write(const char *text, size_t size, const struct guest_xml *guest, bool is_copy)
+const char *guest_xml_write(
+	const char *text, size_t size, const struct guest_xml *guest, bool is_copy)
 {
 	xmlDoc *document = arena_own_xml(xml_read(text, size));
 	xmlNode *root = xmlDocGetRootElement(document), *devices = xml_child(root, "devices");
@@ -222,7 +223,7 @@ char *guest_xml_write(const char *text, size_t size, const struct guest_xml *gue
 	if (is_copy)
 		renew_devices(devices, &guest->firmware);
 	write_disks(root, guest);
-	return xml_write(document);
+	return arena_own(xml_write(document));
 }
 
 bool guest_xml_uses_io_uring(const xmlDoc *definition)

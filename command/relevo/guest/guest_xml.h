@@ -31,10 +31,11 @@ void guest_xml_move_disk(
  * Rewrites the XML with the name, UUID, firmware and disks of `guest`. With `is_copy`, the VM will
  * run next to the original: its NICs get new MAC addresses and their links are down, because it has
  * the original's IP addresses; and libvirt chooses exclusive resources such as the console port.
- * The generation ID (genid), by which Windows detects a restore, is always renewed. The caller
- * frees the result, which is NULL without memory.
+ * The generation ID (genid), by which Windows detects a restore, is always renewed. The result is
+ * in the arena.
  */
-char *guest_xml_write(const char *text, size_t size, const struct guest_xml *guest, bool is_copy);
+const char *guest_xml_write(
+	const char *text, size_t size, const struct guest_xml *guest, bool is_copy);
 
 /* Generate a random UUID, and a random MAC address with a prefix of three bytes. */
 void guest_new_uuid(char ret[37]);

@@ -32,7 +32,7 @@ static void set_vcpus(struct add *add, xmlNode *domain)
 		add->vcpus == 1 ? "" : "s");
 }
 
-/* Returns the document. After a refusal it frees that, and returns NULL. */
+/* Returns the document. After a refusal it returns NULL. */
 static xmlDoc *apply_options(struct add *add, xmlDoc *document)
 {
 	xmlNode *domain = xmlDocGetRootElement(document);
@@ -49,10 +49,7 @@ static xmlDoc *apply_options(struct add *add, xmlDoc *document)
 		set_vcpus(add, domain);
 	if (add_options.system)
 		add_note(add, "--system has no effect, because the VM's devices are given");
-	if (add_move_nics(add, xml_child(domain, "devices")) == EXIT_OK)
-		return document;
-	xmlFreeDoc(document);
-	return NULL;
+	return add_move_nics(add, xml_child(domain, "devices")) == EXIT_OK ? document : NULL;
 }
 
 /* libvirt migrates a KVM VM live only if the host does not cache its disk. blkback has no cache. */
@@ -125,11 +122,10 @@ static void loosen_medium(struct add *add, xmlNode *drive)
 }
 
 /* The VM of a file gets the new name. It keeps its UUID, unless a VM on the hosts has that. */
-static xmlDoc *rename_definition(struct add *add)
+static const char *rename_definition(struct add *add)
 {
 	static struct guest_xml guest;
 	size_t size = strlen(add->source_xml);
-	auto_free char *text = NULL;
 
 	if (guest_xml_read(add->source_xml, size, &guest) < 0)
 		abort(); /* add_read_import() has checked it */
@@ -139,10 +135,7 @@ static xmlDoc *rename_definition(struct add *add)
 	if (!*guest.uuid || add_is_in_use(add, guest.uuid))
 		memcpy(guest.uuid, add->uuid, sizeof(guest.uuid));
 	guest.count = 0;
-	text = guest_xml_write(add->source_xml, size, &guest, false);
-	if (!text)
-		abort();
-	return xml_read_bare(text, strlen(text));
+	return guest_xml_write(add->source_xml, size, &guest, false);
 }
 
 /* libvirt 9.1 adds this element to each q35 machine by itself, and earlier versions refuse it. */
@@ -197,9 +190,8 @@ static void drop_xen_paths(xmlNode *domain)
 
 xmlDoc *add_import_definition(struct add *add)
 {
-	xmlDoc *document = add_options.import
-				   ? rename_definition(add)
-				   : xml_read_bare(add->source_xml, strlen(add->source_xml));
+	const char *text = add_options.import ? rename_definition(add) : add->source_xml;
+	xmlDoc *document = arena_own_xml(xml_read_bare(text, strlen(text)));
 	xmlNode *domain = xmlDocGetRootElement(document), *devices = xml_child(domain, "devices");
 	const char *emulator = xml_text(xml_child(devices, "emulator"));
 	const struct add_disk *disk = add->disk;
@@ -283,7 +275,7 @@ xmlDoc *add_copy_definition(struct add *add)
 	const char *file = cib_parameter(add->model, "config");
 	const char *text = guest_resource_file(&add->guest, 0, add->model);
 	size_t size = strlen(text);
-	auto_free char *copy = NULL;
+	const char *copy;
 	static struct guest_xml guest;
 	xmlNode *domain, *devices, *nvram;
 	xmlDoc *document;
@@ -297,9 +289,7 @@ xmlDoc *add_copy_definition(struct add *add)
 	guest.count = 0;
 	guest.firmware.kind = DOMAIN_TPM_LIBVIRTS;
 	copy = guest_xml_write(text, size, &guest, true);
-	document = copy ? xml_read_bare(copy, strlen(copy)) : NULL;
-	if (!document)
-		abort();
+	document = arena_own_xml(xml_read_bare(copy, strlen(copy)));
 	domain = xmlDocGetRootElement(document);
 	devices = xml_child(domain, "devices");
 	restore_links(devices, text, size);

@@ -7,7 +7,7 @@
 
 #include "verbs/add/add_context.h"
 
-/* That of --adopt or --from, with its new disk. Every other change is noted. For xmlFreeDoc(). */
+/* That of --adopt or --from, with its new disk. Every other change is noted. In the arena. */
 xmlDoc *add_import_definition(struct add *add);
 
 /* That of --like, without what identifies that VM. Reports a failure, and returns NULL. */

@@ -89,7 +89,7 @@ static xmlDoc *run_virt_install(const struct add *add)
 	}
 	r = child_capture(&child, &deadline, OUTPUT_MAX, &text, &size);
 	if (r == 0 && child.status == 0)
-		document = xml_read_bare(text, size);
+		document = arena_own_xml(xml_read_bare(text, size));
 	if (strncmp(why, "ERROR ", 6) == 0)
 		why += strcspn(why, " ") + strspn(why + 5, " ");
 	if (!document)
@@ -117,8 +117,7 @@ static xmlDoc *make_unpluggable(xmlDoc *document, long vcpus)
 
 	if (vcpus == 1 || domain_size_change(text, strlen(text), 0, vcpus, &changed, &why) < 0)
 		return document;
-	xmlFreeDoc(document);
-	return xml_read_bare(changed, strlen(changed));
+	return arena_own_xml(xml_read_bare(changed, strlen(changed)));
 }
 
 /* Without a topology each vCPU is a socket, of which Windows Pro uses two, and Home one. */
@@ -472,6 +471,5 @@ enum exit_code add_write_definition(struct add *add)
 	add->definition = arena_printf("%s\n%s\n", GUEST_UNFINISHED, xml_dump(domain, true));
 	guest_check_dependencies(&add->plan, &add->guest, domain);
 	guest_check_definition(&add->plan, &add->guest, add->definition);
-	xmlFreeDoc(document);
 	return code;
 }

@@ -132,7 +132,7 @@ static void write_nic(const struct add *add, xmlNode *devices, const struct xen_
 xmlDoc *add_xen_definition(const struct add *add)
 {
 	const struct xen_kind *kind = find_requested_kind();
-	xmlDoc *document = xml_read("<domain/>", strlen("<domain/>"));
+	xmlDoc *document = arena_own_xml(xml_read("<domain/>", strlen("<domain/>")));
 	xmlNode *domain = xmlDocGetRootElement(document), *os, *devices;
 
 	xml_set(domain, "type", hypervisor_xen.domain_type);

@@ -134,7 +134,7 @@ static enum exit_code write_workspace(
 	const struct restore *restore, const char *directory, const char *file)
 {
 	static struct guest_xml guest;
-	auto_free char *text = NULL;
+	const char *text;
 	char why[REASON_MAX];
 	int r = file_make_folders(file, strlen("/var/lib"), 0700);
 
@@ -157,7 +157,7 @@ static enum exit_code write_workspace(
 		r = copy_small_files(restore, directory);
 	text = guest_xml_write(restore->text, restore->size, &guest, false);
 	if (r == 0)
-		r = text ? file_write(file, text, strlen(text), 0600) : -ENOMEM;
+		r = file_write(file, text, strlen(text), 0600);
 	return r == 0 ? EXIT_OK : cli_error(-r, NULL, "cannot write to '%s'", directory);
 }
 

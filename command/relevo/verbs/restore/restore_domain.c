@@ -7,6 +7,8 @@
 #include "base/file.h"
 #include "base/helper.h"
 #include "cli/common.h"
+#include "cli/xml_edit.h"
+#include "guest/hypervisor.h"
 #include "guest/vm_needs.h"
 #include "libvirt/virt_xml.h"
 #include "verbs/restore/restore_xen.h"
@@ -65,19 +67,30 @@ enum exit_code restore_name_guest(struct restore *restore, const char *name)
 	return EXIT_OK;
 }
 
+/* A Xen VM's copy gets no network cards, because libvirt ignores <link state='down'/> for Xen. */
+static const char *adapt_to_xen(const char *text, bool is_copy)
+{
+	xmlNode *root = xmlDocGetRootElement(arena_own_xml(xml_read(text, strlen(text))));
+
+	if (!is_copy || hypervisor_of_domain(root) != &hypervisor_xen)
+		return text;
+	xml_remove_all(xml_child(root, "devices"), "interface");
+	return arena_own(xml_write(root->doc));
+}
+
 /*
  * Passes a VM's XML to the helper in a private temporary file. Returns 0, or -errno and the reason.
  */
 static int call_helper_with_xml(const struct restore *restore, const char *action,
 	const struct guest_xml *guest, bool is_copy, bool start, struct answer *answer)
 {
-	auto_free char *text = restore_xen_adapt(
+	const char *text = adapt_to_xen(
 		guest_xml_write(restore->text, restore->size, guest, is_copy), is_copy);
 	char path[] = "/run/relevo-restore.XXXXXX";
 	const char *fields[] = { action, restore->hypervisor->uri, "", guest->name, path,
 		start ? "start" : "", NULL };
 	struct deadline deadline = deadline_start(START_TIMEOUT_MS);
-	auto_close int fd = text ? mkostemp(path, O_CLOEXEC) : -1;
+	auto_close int fd = mkostemp(path, O_CLOEXEC);
 	int r = fd < 0 ? -errno : file_write(path, text, strlen(text), 0600);
 
 	snprintf(answer->text, sizeof(answer->text), "%s", strerror(-r));

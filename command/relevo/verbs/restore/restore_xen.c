@@ -3,7 +3,6 @@
 #include "verbs/restore/restore_xen.h"
 
 #include "cli/common.h"
-#include "cli/xml_edit.h"
 #include "cluster/session.h"
 #include "guest/hypervisor.h"
 #include "guest/xen.h"
@@ -38,19 +37,4 @@ enum exit_code restore_check_hypervisor(const struct restore *restore)
 	return cli_error(0, "create the VM with relevo add, and restore it in place",
 		"the backup is of a %s guest, and this is a %s host", own->name,
 		restore->hypervisor->name);
-}
-
-/* libvirt's driver for Xen ignores <link state='down'/>. */
-char *restore_xen_adapt(char *text, bool is_copy)
-{
-	xmlDoc *document = text && is_copy ? xml_read(text, strlen(text)) : NULL;
-	xmlNode *root = xmlDocGetRootElement(document), *devices = xml_child(root, "devices");
-
-	if (devices && hypervisor_of_domain(root) == &hypervisor_xen) {
-		xml_remove_all(devices, "interface");
-		free(text);
-		text = xml_write(document);
-	}
-	xmlFreeDoc(document);
-	return text;
 }

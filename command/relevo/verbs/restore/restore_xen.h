@@ -12,8 +12,4 @@ enum exit_code restore_xen_check_stopped(const struct restore *restore);
 /* Refuses the definition in the backup if it is for another hypervisor than this host's. */
 enum exit_code restore_check_hypervisor(const struct restore *restore);
 
-/* Takes a definition for free(), or NULL, and returns one. A Xen VM's copy gets no network cards.
- */
-char *restore_xen_adapt(char *text, bool is_copy);
-
 #endif
