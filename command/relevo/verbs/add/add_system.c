@@ -128,54 +128,44 @@ static void write_topology(const struct add *add, xmlNode *domain)
 	guest_set_topology(domain, add->vcpus, is_packaged ? add->ovf->cores : add->vcpus);
 }
 
-/* Reports a failure, and returns NULL. */
-static xmlDoc *build_xen_definition(struct add *add)
+/* A definition that has no drives yet. Reports a failure, and returns NULL. */
+static xmlDoc *build_new_definition(struct add *add, const struct capabilities *hosts)
 {
-	xmlDoc *document;
+	xmlDoc *document = NULL;
+	xmlNode *domain;
 
-	if (add_options.like)
-		document = add_copy_definition(add);
-	else
-		document = add_choose_bridge(add) == EXIT_OK ? add_xen_definition(add) : NULL;
+	if (add_choose_bridge(add) == EXIT_OK)
+		document = add_is_xen(add) ? add_xen_definition(add) : run_virt_install(add);
 	if (!document)
 		return NULL;
-	if (!add_options.like)
-		write_lifecycle_actions(xmlDocGetRootElement(document));
-	if (!add_options.like)
-		add_write_nics(add, xml_child(xmlDocGetRootElement(document), "devices"));
-	add_write_xen_drives(add, xmlDocGetRootElement(document));
-	if (xml_has_text(xml_child(xml_child(xmlDocGetRootElement(document), "os"), "type"), "hvm"))
-		add_write_boot_order(xmlDocGetRootElement(document));
-	return document;
-}
-
-/* Reports a failure, and returns NULL. */
-static xmlDoc *build_definition(struct add *add, const struct capabilities *hosts)
-{
-	xmlDoc *document;
-
-	if (add->source_xml)
-		return add_import_definition(add);
-	if (add_is_xen(add))
-		return build_xen_definition(add);
-	if (add_options.like)
-		document = add_copy_definition(add);
-	else
-		document = add_choose_bridge(add) == EXIT_OK ? run_virt_install(add) : NULL;
-	if (document && !add_options.like) {
-		xmlNode *domain = xmlDocGetRootElement(document);
-
-		add_write_nics(add, xml_child(domain, "devices"));
+	domain = xmlDocGetRootElement(document);
+	add_write_nics(add, xml_child(domain, "devices"));
+	if (!add_is_xen(add)) {
 		if (add_lacks_ahci(add)) /* q35 has no IDE */
 			xml_set(xml_child(xml_child(domain, "os"), "type"), "machine", "pc");
 		guest_choose_machine(domain, hosts);
 		write_topology(add, domain);
-		write_lifecycle_actions(domain);
-		document = make_unpluggable(document, add->vcpus);
 	}
-	if (document)
-		add_write_drives(add, xmlDocGetRootElement(document));
-	return document;
+	write_lifecycle_actions(domain);
+	return add_is_xen(add) ? document : make_unpluggable(document, add->vcpus);
+}
+
+/* Reports a failure, and returns NULL. */
+static xmlNode *build_definition(struct add *add, const struct capabilities *hosts)
+{
+	xmlNode *domain;
+
+	if (add->source_xml)
+		return xmlDocGetRootElement(add_import_definition(add));
+	domain = xmlDocGetRootElement(
+		add_options.like ? add_copy_definition(add) : build_new_definition(add, hosts));
+	if (domain && add_is_xen(add))
+		add_write_xen_drives(add, domain);
+	else if (domain)
+		add_write_drives(add, domain);
+	if (add_is_xen(add) && xml_has_text(xml_child(xml_child(domain, "os"), "type"), "hvm"))
+		add_write_boot_order(domain);
+	return domain;
 }
 
 /* virt-v2v names no model, and the default qemu64 cannot boot systems such as RHEL 9. */
@@ -456,15 +446,13 @@ enum exit_code add_write_definition(struct add *add)
 {
 	struct capabilities hosts = { 0 };
 	enum exit_code code = add_is_xen(add) ? EXIT_OK : capabilities_read(&hosts, &add->guest);
-	xmlDoc *document;
 	xmlNode *domain;
 
 	guest_new_uuid(add->uuid);
 	add->mac = choose_mac(add);
-	document = code == EXIT_OK ? build_definition(add, &hosts) : NULL;
-	if (!document)
+	domain = code == EXIT_OK ? build_definition(add, &hosts) : NULL;
+	if (!domain)
 		return EXIT_REFUSED;
-	domain = xmlDocGetRootElement(document);
 	keep_uuid(add, domain);
 	add_list_networks(add, domain);
 	code = complete_definition(add, domain, &hosts);
