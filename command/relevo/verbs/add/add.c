@@ -20,6 +20,7 @@
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
 #include "guest/hypervisor.h"
+#include "guest/placement/placement.h"
 #include "guest/protection/protection.h"
 #include "libvirt/virt_xml.h"
 #include "net/prefix.h"
@@ -40,7 +41,6 @@
 #include "verbs/add/add_image.h"
 #include "verbs/add/add_import.h"
 #include "verbs/add/add_ova.h"
-#include "verbs/add/add_placement.h"
 #include "verbs/add/add_seed.h"
 #include "verbs/add/add_source.h"
 #include "verbs/add/add_system.h"
@@ -310,6 +310,16 @@ static enum exit_code choose_disk_size(const struct add *add)
 		return cli_error(0, "leave --size out", "the disk of '%s' is larger", add->name);
 	return cli_error(0, "a larger --size", "the disk of the image has %s, and --size is %s",
 		format_size(size), format_size(add_options.size));
+}
+
+static enum exit_code add_check_placement(void)
+{
+	if (add_options.zone && !*add_options.zone)
+		return cli_error(0, "such as --zone=dmz", "--zone is empty");
+	if (add_options.apart && placement_check_group("--apart", add_options.apart) != EXIT_OK)
+		return EXIT_REFUSED;
+	return add_options.priority ? placement_parse_priority("--priority", &add_options.priority)
+				    : EXIT_OK;
 }
 
 static enum exit_code check_options(struct add *add)
@@ -647,6 +657,18 @@ static const char *list_copied_disks(const struct add *add)
 static const char *find_peer(const struct add *add)
 {
 	return add->guest.hosts[host_name_equal(add->guest.hosts[0], add->home)];
+}
+
+static void add_describe_apart(const struct add *add)
+{
+	struct words mates =
+		placement_list_mates(xmlDocGetRootElement(add->guest.cib), NULL, add_options.apart);
+
+	if (mates.count)
+		printf("%s is kept apart from %s.\n", add->name, words_join(&mates, ", "));
+	else if (add_options.apart)
+		printf("%s is the first VM of the group '%s', so it is kept apart from none yet.\n",
+			add->name, add_options.apart);
 }
 
 static void describe_plan(const struct add *add)

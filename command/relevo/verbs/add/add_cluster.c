@@ -16,9 +16,9 @@
 #include "guest/guest_memory.h"
 #include "guest/host_list.h"
 #include "guest/hypervisor.h"
+#include "guest/placement/placement.h"
 #include "guest/protection/protection.h"
 #include "verbs/add/add_context.h"
-#include "verbs/add/add_placement.h"
 
 static const char parameters[] =
 	"hypervisor force_stop shutdown_mode shutdown_acpi shutdown_timeout on_io_error snapshot "
@@ -306,6 +306,39 @@ static xmlNode *write_guest(struct add *add, const struct cib_entries *entries)
 	write_pinning(add, entries, primitive);
 	entries_add_operations(entries, primitive, operations, add->model);
 	return primitive;
+}
+
+static void add_write_placement(
+	const struct add *add, const struct cib_entries *entries, xmlNode *primitive)
+{
+	bool is_local = add->host_list == HOST_LIST_LOCAL;
+
+	/* Of VMs with one priority, Pacemaker first places those with the highest score on their
+	 * host. */
+	placement_write_home(entries, add->name, add->home, is_local ? CIB_INFINITY : 0);
+	entries_restrict(entries, add->name, add->guest.all, add->host_list);
+	if (*add->zone)
+		placement_write_zone(entries, add->name, add->zone);
+	if (add->storage.kind->is_shared && !is_local)
+		placement_write_spare_last(entries, add->name);
+	entries_set(entries, primitive, "meta_attributes", "priority", add_options.priority);
+	entries_set(entries, primitive, "meta_attributes", PLACEMENT_APART, add_options.apart);
+	if (add_options.apart)
+		placement_write_apart(entries, primitive);
+}
+
+/* True for a constraint that add_write_placement() has written for the VM with that id. */
+static bool add_is_placement(const xmlNode *constraint, const char *id)
+{
+	static const char *const suffixes[] = { "-zone", "-spare-last", "-apart-" };
+	const char *own = xml_get(constraint, "id");
+
+	if (strncmp(own, id, strlen(id)) != 0)
+		return false;
+	for (size_t i = 0; i < ARRAY_SIZE(suffixes); i++)
+		if (strncmp(own + strlen(id), suffixes[i], strlen(suffixes[i])) == 0)
+			return true;
+	return false;
 }
 
 /* True if a rule is about a host's name or about a DRBD resource. */

@@ -5,6 +5,7 @@
 #include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/guest.h"
+#include "guest/guest_cpu.h"
 #include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
 #include "guest/hypervisor.h"
@@ -122,4 +123,10 @@ void add_note(struct add *add, const char *format, ...)
 	va_end(args);
 	if (!words_contain(&add->notes, note))
 		words_add(&add->notes, note);
+}
+
+bool add_is_pinned(const struct add *add)
+{
+	return add->host_list == HOST_LIST_LOCAL &&
+	       (add_options.pin || (add_options.like && guest_is_pinned(add->model)));
 }

@@ -134,4 +134,7 @@ const char *add_beside_import(const char *name);
 /* Adds a note, such as a setting that is dropped or changed. */
 void add_note(struct add *add, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
+/* True with --pin, and for a copy of a pinned VM that has no failover either. */
+bool add_is_pinned(const struct add *add);
+
 #endif

@@ -15,11 +15,11 @@
 #include "guest/guest_read.h"
 #include "guest/host_list.h"
 #include "guest/hypervisor.h"
+#include "guest/placement/placement.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "storage/storage.h"
 #include "verbs/add/add_context.h"
-#include "verbs/add/add_placement.h"
 
 static const xmlNode *find_node(const struct guest *guest, int host)
 {
@@ -66,7 +66,8 @@ static long long rate_host(const struct guest *guest, int host, bool objection)
 		status_find_node(monitor_status(guest->monitor), guest->hosts[host]);
 	int objections = 8 * objection + 4 * (node.standby || node.maintenance) +
 			 2 * cib_is_spare(find_node(guest, host));
-	struct words mates = add_list_mates(xmlDocGetRootElement(guest->cib));
+	struct words mates =
+		placement_list_mates(xmlDocGetRootElement(guest->cib), NULL, add_options.apart);
 
 	for (int i = 0; i < mates.count; i++)
 		objections |= host_name_equal(
