@@ -11,7 +11,6 @@
 #include "guest/hypervisor.h"
 #include "guest/vm_needs.h"
 #include "libvirt/virt_xml.h"
-#include "verbs/restore/restore_xen.h"
 
 #define START_TIMEOUT_MS 60000
 
@@ -128,8 +127,10 @@ enum exit_code restore_check_start(const struct restore *restore)
 
 	if (restore->is_clustered)
 		return EXIT_OK;
-	if (restore_check_hypervisor(restore) != EXIT_OK)
-		return EXIT_REFUSED;
+	if (hypervisor_of_domain(domain) != restore->hypervisor)
+		return cli_error(0, "create the VM with relevo add, and restore it in place",
+			"the backup is of a %s guest, and this is a %s host",
+			hypervisor_of_domain(domain)->name, restore->hypervisor->name);
 	for (const struct vm_need *need = vm_needs_of_domain(domain, restore->hypervisor->uri).list;
 		need && !restore->stays_stopped; need = need->next)
 		if (need->classes == NEED_UNMANAGED && access(need->name, F_OK) < 0)
@@ -144,18 +145,6 @@ enum exit_code restore_check_start(const struct restore *restore)
 						name, answer.text);
 }
 
-static enum exit_code define_guest(const struct restore *restore)
-{
-	struct answer answer;
-
-	if (call_helper_with_xml(restore, "define", &restore->guest, restore->is_copy,
-		    !restore->stays_stopped, &answer) == 0)
-		return EXIT_OK;
-	cli_error(0, "its disks are restored", "cannot %s guest '%s': %s",
-		restore->stays_stopped ? "define" : "start", restore->guest.name, answer.text);
-	return EXIT_PROBLEM;
-}
-
 static const char *describe_network(const struct restore *restore)
 {
 	if (!restore->is_copy)
@@ -167,10 +156,16 @@ static const char *describe_network(const struct restore *restore)
 
 enum exit_code restore_define_guest(const struct restore *restore)
 {
-	enum exit_code code = define_guest(restore);
+	struct answer answer;
 
-	if (code == EXIT_OK)
-		cli_report(restore->guest.name, "restored%s%s",
-			restore->stays_stopped ? "" : ", and runs", describe_network(restore));
-	return code;
+	if (call_helper_with_xml(restore, "define", &restore->guest, restore->is_copy,
+		    !restore->stays_stopped, &answer) != 0) {
+		cli_error(0, "its disks are restored", "cannot %s guest '%s': %s",
+			restore->stays_stopped ? "define" : "start", restore->guest.name,
+			answer.text);
+		return EXIT_PROBLEM;
+	}
+	cli_report(restore->guest.name, "restored%s%s", restore->stays_stopped ? "" : ", and runs",
+		describe_network(restore));
+	return EXIT_OK;
 }

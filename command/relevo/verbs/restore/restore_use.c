@@ -11,10 +11,11 @@
 #include "cluster/resource_status.h"
 #include "cluster/session.h"
 #include "guest/guest_xml.h"
+#include "guest/hypervisor.h"
 #include "guest/storage_users.h"
+#include "guest/xen.h"
 #include "verbs/restore/restore_context.h"
 #include "verbs/restore/restore_targets.h"
-#include "verbs/restore/restore_xen.h"
 
 /* 0 for another VM. The UUID counts more than the name, which a VM may have changed. */
 static int rank_user(const struct restore *restore, const struct storage_user *user)
@@ -115,6 +116,27 @@ static enum exit_code check_cluster(struct restore *restore)
 				  restore->resource)
 			: "--replace stops it and overwrites its disks, --name=NAME restores a second guest",
 		"the cluster runs guest '%s'", name);
+}
+
+/* libvirt does not know a guest that xl has started, so Xen is asked for the name and the UUID. */
+static enum exit_code restore_xen_check_stopped(const struct restore *restore)
+{
+	const struct guest_xml *guest = &restore->guest;
+	struct xen_guest found;
+	int r;
+
+	if (restore->hypervisor != &hypervisor_xen)
+		return EXIT_OK;
+	r = xen_find_guest(hypervisor_xen.uri, guest->name, session_deadline(), &found);
+	if (r == 0 && *guest->uuid)
+		r = xen_find_guest(hypervisor_xen.uri, guest->uuid, session_deadline(), &found);
+	if (r < 0)
+		return cli_error(-r, "xenstored must run and answer",
+			"cannot ask Xen for guest '%s'", guest->name);
+	if (r == 0)
+		return EXIT_OK;
+	return cli_error(0, "shut it down, or restore it under another --name",
+		"guest '%s' runs as Xen domain %d", guest->name, found.id);
 }
 
 static enum exit_code check_stopped(const struct restore *restore)
