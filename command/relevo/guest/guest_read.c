@@ -22,7 +22,6 @@
 #include "guest/guest_parts.h"
 #include "guest/host_list.h"
 #include "guest/hypervisor.h"
-#include "guest/online_hosts.h"
 #include "guest/storage_users.h"
 #include "guest/vm_definition.h"
 #include "libvirt/virt_xml.h"

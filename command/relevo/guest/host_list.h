@@ -62,4 +62,7 @@ bool host_list_is_vm_host(const xmlNode *node);
 /* The same by name, also for a remote node. */
 bool host_list_may_have_vms(const xmlNode *cib, const char *node);
 
+/* The online nodes that may have VMs, managed by the cluster or not, including remote nodes. */
+struct words guest_list_online_hosts(const xmlNode *cib, const xmlDoc *monitor);
+
 #endif

@@ -29,6 +29,7 @@
 #include "guest/placement/placement.h"
 #include "guest/protection/protection.h"
 #include "ocf/param.h"
+#include "remote/cib_steps.h"
 #include "remote/operation.h"
 #include "remote/plan.h"
 #include "remote/plan_run.h"
@@ -36,7 +37,6 @@
 #include "storage/guest_rewrite.h"
 #include "storage/storage_proof.h"
 #include "verbs/change/change_cd.h"
-#include "verbs/change/change_check.h"
 #include "verbs/change/change_context.h"
 #include "verbs/change/change_device.h"
 #include "verbs/change/change_disk.h"
@@ -206,6 +206,29 @@ static enum exit_code change_cpu_model(struct change *change, const char *model)
 		xml_text(xml_child(xml_child(domain, "cpu"), "model")));
 	change->definition = arena_own(xml_write(definition));
 	return code;
+}
+
+/* NULL removes the check. The parameters change together: `probe` alone makes a start wait. */
+static enum exit_code change_check(struct change *change, const char *url)
+{
+	const struct guest *guest = &change->guest;
+	struct cib_draft draft = draft_begin(xmlDocGetRootElement(guest->cib));
+
+	if (!cib_is_agent(guest->primitive, domain_agent))
+		return cli_error(0, "see docs/replace-an-agent.md",
+			"only ocf:relevo:domain checks a service, and '%s' has another agent",
+			guest->name);
+	if (!protection_set_check(
+		    entries_in(&draft), (xmlNode *)cib_find_primitive(draft.cib, guest->id), url))
+		return cli_error(0, "change it there",
+			"the check of '%s' is set by a template, a group or a rule", guest->name);
+	if (url)
+		change_describe(change, "check", "it is restarted if %s stops answering", url);
+	else
+		change_describe(change, "check", "none");
+	if (!plan_commit_draft(&change->plan, &draft, "setting the check"))
+		return EXIT_OK;
+	return guest_check_reload(guest, "probe");
 }
 
 static bool changes_storage(enum change_kind kind)
