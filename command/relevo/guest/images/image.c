@@ -12,8 +12,7 @@
 #include "cli/common.h"
 #include "cli/progress.h"
 
-#define ARGUMENTS_MAX 128
-#define SUMS_MAX      (1 << 20)
+#define SUMS_MAX (1 << 20)
 
 /* There is no time limit, because a disk may be arbitrarily large or slow. */
 #define FOREVER (1LL << 40)
@@ -50,16 +49,15 @@ static int explain_failure(
 int image_copy(const char *label, const char *const arguments[], char why[REASON_MAX])
 {
 	struct progress progress = { .what = label, .since = deadline_now() };
-	const char *argv[ARGUMENTS_MAX] = { "qemu-img", "convert", "-p" };
-	struct child child = { .argv = argv, .take = progress_parse, .data = &progress };
+	struct words *argv = words_split("qemu-img convert -p");
+	struct child child = { .take = progress_parse, .data = &progress };
 	struct deadline deadline = deadline_in(FOREVER);
 	int r;
 
-	for (int i = 0; arguments[i]; i++) {
-		if (i == ARGUMENTS_MAX - 4)
-			return explain_failure(-E2BIG, &child, "qemu-img", why);
-		argv[i + 3] = arguments[i];
-	}
+	for (int i = 0; arguments[i]; i++)
+		words_add(argv, arguments[i]);
+	words_add(argv, NULL);
+	child.argv = argv->word;
 	r = child_run(&child, &deadline);
 	r = explain_failure(r, &child, "qemu-img", why);
 	if (r < 0 && isatty(STDERR_FILENO) && progress.next > 0 && progress.next <= 100)
@@ -132,7 +130,6 @@ int image_write_sums(const char *directory, char why[REASON_MAX])
 	struct dirent **names = NULL;
 	int count = scandir(directory, &names, NULL, alphasort), r;
 	auto_free char *text = NULL;
-	char path[PATH_MAX];
 	size_t size;
 
 	r = count < 0 ? -errno : 0;
@@ -149,8 +146,7 @@ int image_write_sums(const char *directory, char why[REASON_MAX])
 	free(names);
 	if (r < 0)
 		return r;
-	snprintf(path, sizeof(path), "%s/" IMAGE_SUMS, directory);
-	r = file_write(path, text, size, 0600);
+	r = file_write(arena_printf("%s/" IMAGE_SUMS, directory), text, size, 0600);
 	if (r < 0)
 		snprintf(why, REASON_MAX, "%s", strerror(-r));
 	return r;

@@ -101,12 +101,9 @@ const char *add_seed_path(struct add *add)
  */
 static const char *write_meta_data(struct add *add)
 {
-	auto_free char *text = NULL;
-	size_t size;
-	FILE *to = open_memstream(&text, &size);
+	struct arena_text text;
+	FILE *to = arena_text_open(&text);
 
-	if (!to)
-		abort();
 	/* Without quotes YAML would read a name such as "no" as a boolean. */
 	fprintf(to, "instance-id: %s\nlocal-hostname: '", add->uuid);
 	for (const char *c = add->name; *c; c++)
@@ -118,8 +115,7 @@ static const char *write_meta_data(struct add *add)
 			fprintf(to, *c == '\'' ? "'%c" : "%c", *c);
 		fputs("'\n", to);
 	}
-	fclose(to);
-	return arena_printf("%s", text);
+	return arena_text_close(&text);
 }
 
 /* The name servers of this host, except those on a loopback address. */

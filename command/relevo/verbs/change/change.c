@@ -401,8 +401,8 @@ static enum pass find_pass(const struct change_request *request)
 	return change_is_placement(request) ? PASS_PLACEMENT : PASS_REVERSIBLE;
 }
 
-static enum exit_code plan_requests(
-	struct change *change, const struct change_request requests[], int count, char *summaries[])
+static enum exit_code plan_requests(struct change *change, const struct change_request requests[],
+	int count, const char *summaries[])
 {
 	enum exit_code code = check_guest(&change->guest);
 
@@ -410,16 +410,14 @@ static enum exit_code plan_requests(
 		code = absent_hosts_check(&change->plan, &change->guest);
 	for (enum pass pass = PASS_REVERSIBLE; pass <= PASS_IRREVERSIBLE; pass++) {
 		for (int i = 0; i < count && code == EXIT_OK; i++) {
-			size_t size;
+			struct arena_text summary;
 
 			if (find_pass(&requests[i]) != pass)
 				continue;
-			change->summary = open_memstream(&summaries[i], &size);
-			if (!change->summary)
-				abort();
+			change->summary = arena_text_open(&summary);
 			code = pass == PASS_PLACEMENT ? change_placement(change, requests, count)
 						      : plan_request(change, requests, i);
-			fclose(change->summary);
+			summaries[i] = arena_text_close(&summary);
 			if (pass == PASS_PLACEMENT) /* that was all of them */
 				break;
 		}
@@ -429,7 +427,7 @@ static enum exit_code plan_requests(
 	return code;
 }
 
-static enum exit_code execute_plan(struct change *change, char *const summaries[], int count)
+static enum exit_code execute_plan(struct change *change, const char *const summaries[], int count)
 {
 	enum exit_code code = plan_verify(&change->early);
 
@@ -456,7 +454,7 @@ static enum exit_code change_guest(char *const operands[])
 {
 	static struct change change;
 	struct change_request requests[REQUESTS_MAX];
-	char *summaries[REQUESTS_MAX] = { NULL };
+	const char *summaries[REQUESTS_MAX] = { NULL };
 	enum exit_code code = EXIT_OK;
 	int count = 0;
 
@@ -492,11 +490,7 @@ static enum exit_code change_guest(char *const operands[])
 		proof_require_same_guest(&change.plan, &change.guest);
 		code = plan_requests(&change, requests, count, summaries);
 	}
-	if (code == EXIT_OK)
-		code = execute_plan(&change, summaries, count);
-	for (int i = 0; i < count; i++)
-		free(summaries[i]);
-	return code;
+	return code == EXIT_OK ? execute_plan(&change, summaries, count) : code;
 }
 
 static enum exit_code run_change(char *const operands[])

@@ -145,10 +145,9 @@ static bool plan_utilization(
 {
 	const struct guest *guest = &change->guest;
 	const char *old = cib_option(guest->primitive, "utilization", quantity->utilization);
-	char name[64];
+	const char *name = arena_printf("autoset_utilization_%s", quantity->utilization);
 	bool automatic;
 
-	snprintf(name, sizeof(name), "autoset_utilization_%s", quantity->utilization);
 	if (!old || value_bool(cib_parameter(guest->primitive, name), &automatic) < 0 || automatic)
 		return false;
 	plan_add_commands(&change->plan, guest->self,

@@ -16,14 +16,6 @@
 
 #define FIRMWARE_MAX (128 << 20)
 
-static bool has_file(const struct restore *restore, const char *name)
-{
-	char path[PATH_MAX + 64];
-
-	snprintf(path, sizeof(path), "%s/%s", restore->directory, name);
-	return access(path, F_OK) == 0;
-}
-
 /* A file with firmware state. */
 struct firmware_file {
 	bool is_tpm;      /* otherwise it holds the UEFI variables */
@@ -43,7 +35,8 @@ static bool next_firmware_file(const struct restore *restore, int *index, struct
 			!domain_firmware_tpm_file(firmware, *index - 1, &ret->name, ret->place))
 			return false;
 		++*index;
-	} while (!*ret->place || !has_file(restore, ret->name));
+	} while (!*ret->place ||
+		 access(arena_printf("%s/%s", restore->directory, ret->name), F_OK) < 0);
 	return true;
 }
 
@@ -51,10 +44,8 @@ static bool next_firmware_file(const struct restore *restore, int *index, struct
 static char *read_firmware_file(
 	const struct restore *restore, const struct firmware_file *file, size_t *ret_size)
 {
-	char path[PATH_MAX + 64];
-
-	snprintf(path, sizeof(path), "%s/%s", restore->directory, file->name);
-	return file_text(path, FIRMWARE_MAX, ret_size);
+	return file_text(
+		arena_printf("%s/%s", restore->directory, file->name), FIRMWARE_MAX, ret_size);
 }
 
 /* As with disks, an existing file is overwritten only with --replace. */
