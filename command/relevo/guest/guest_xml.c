@@ -79,15 +79,11 @@ static void set_text(xmlNode *parent, const char *name, const char *text)
 static void set_nvram_path(xmlNode *nvram, const char *path)
 {
 	xmlNode *source = vm_reference_of(nvram).source;
-	xmlChar *text;
 
-	if (source) {
-		xmlSetProp(source, TEXT("file"), TEXT(path));
-		return;
-	}
-	text = xmlEncodeSpecialChars(nvram->doc, TEXT(path));
-	xmlNodeSetContent(nvram, text);
-	xmlFree(text);
+	if (source)
+		xml_set(source, "file", path);
+	else
+		xml_set_child(nvram->parent, "nvram", path);
 }
 
 /* 52:54:00 is the MAC prefix of libvirt and qemu. */

@@ -52,8 +52,7 @@ static char *copy(const char *text)
 
 static void drop(struct converter *converter, const char *what)
 {
-	if (!words_contain(&converter->result->dropped, what))
-		words_add(&converter->result->dropped, what);
+	words_add_once(&converter->result->dropped, what);
 }
 
 static void obstruct(struct converter *converter, const char *what)

@@ -42,10 +42,8 @@ const char *disk_marks_add(const char *source, const char *target, const struct 
 	struct source *entry = find_or_add_source(source);
 
 	for (int i = 0; i < disks->count; i++)
-		if (!words_contain(&entry->disks, disks->word[i]))
-			words_add(&entry->disks, disks->word[i]);
-	if (!words_contain(&marks.targets, target))
-		words_add(&marks.targets, target);
+		words_add_once(&entry->disks, disks->word[i]);
+	words_add_once(&marks.targets, target);
 	return entry->mark;
 }
 

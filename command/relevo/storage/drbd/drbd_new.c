@@ -39,9 +39,8 @@ struct commands drbd_remove_unfinished(const struct guest *guest, const struct n
 	for (const struct new_drbd *other = mirror; other; other = other->previous)
 		words_add(&names, other->name);
 	guest_each_replica (replica, guest)
-		if (is_leftover_replica(mirror, guest, replica) &&
-			!words_contain(&names, replica->mirror))
-			words_add(&names, replica->mirror);
+		if (is_leftover_replica(mirror, guest, replica))
+			words_add_once(&names, replica->mirror);
 	for (int i = 0; i < names.count; i++)
 		shell_add(&commands, "relevo_drbd_remove_unfinished %s", names.word[i]);
 	shell_append(&commands, proof_remove_new_volumes(unfinished_tag(guest, mirror)));

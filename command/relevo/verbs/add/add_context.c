@@ -115,14 +115,11 @@ const char *add_beside_import(const char *name)
 
 void add_note(struct add *add, const char *format, ...)
 {
-	const char *note;
 	va_list args;
 
 	va_start(args, format);
-	note = arena_vprintf(format, args);
+	words_add_once(&add->notes, arena_vprintf(format, args));
 	va_end(args);
-	if (!words_contain(&add->notes, note))
-		words_add(&add->notes, note);
 }
 
 bool add_is_pinned(const struct add *add)

@@ -4,6 +4,7 @@
 
 #include "cli/common.h"
 #include "cli/xml_edit.h"
+#include "guest/guest_identity.h"
 #include "storage/storage.h"
 #include "storage/vm_drives.h"
 #include "verbs/add/add_seed.h"
@@ -104,7 +105,8 @@ void add_write_drives(struct add *add, xmlNode *domain)
 	if (add_has_seed() && is_virtio && !has_scsi_controller(devices))
 		xml_add(devices, "controller", "type", "scsi", "model", "virtio-scsi", NULL);
 	if (add_has_seed())
-		append_drive(add, devices, add_seed_path(add), is_virtio ? "scsi" : bus, 'a', true);
+		append_drive(add, devices, guest_seed_path(add->name), is_virtio ? "scsi" : bus,
+			'a', true);
 	if (add_options.iso)
 		append_drive(add, devices, add_options.iso, is_virtio ? "sata" : bus, 'c', true);
 	if (!add->ovf) {

@@ -14,10 +14,11 @@
 
 #define LOOPBACK "127.0.0.1"
 
-struct adaption {
-	struct add *add;
-	bool stays; /* on the host where it is, so the addresses and ports there remain right */
-};
+/* The VM remains on the host where it is, so the addresses and ports there remain right. */
+static bool stays(const struct add *add)
+{
+	return add_options.adopt && guest_is_local(&add->guest);
+}
 
 static const char *name_of(const xmlNode *element)
 {
@@ -40,14 +41,13 @@ static bool is_taken(const struct add *add, const char *attribute, const char *v
 }
 
 static void listen_locally(
-	struct adaption *adaption, const xmlNode *device, xmlNode *element, const char *attribute)
+	struct add *add, const xmlNode *device, xmlNode *element, const char *attribute)
 {
 	const char *address = xml_get(element, attribute);
 
-	if (adaption->stays || vm_is_common_address(address))
+	if (stays(add) || vm_is_common_address(address))
 		return;
-	add_note(adaption->add,
-		"its <%s> listens on " LOOPBACK " in place of %s, which only one host has",
+	add_note(add, "its <%s> listens on " LOOPBACK " in place of %s, which only one host has",
 		name_of(device), address);
 	xml_set(element, attribute, LOOPBACK);
 }
@@ -107,15 +107,15 @@ static void replace_sdl(struct add *add, xmlNode *devices)
 	}
 }
 
-static void adapt_graphics(struct adaption *adaption, xmlNode *graphics)
+static void adapt_graphics(struct add *add, xmlNode *graphics)
 {
-	if (!adaption->stays)
-		free_screen_ports(adaption->add, graphics);
-	listen_locally(adaption, graphics, graphics, "listen");
+	if (!stays(add))
+		free_screen_ports(add, graphics);
+	listen_locally(add, graphics, graphics, "listen");
 	for (xmlNode *listen = xml_child(graphics, "listen"); listen;
 		listen = xml_next(listen, "listen"))
 		if (!xml_is(listen, "type", "network"))
-			listen_locally(adaption, graphics, listen, "address");
+			listen_locally(add, graphics, listen, "address");
 }
 
 static enum exit_code refuse_taken(const struct add *add, const xmlNode *device, const char *what)
@@ -126,7 +126,7 @@ static enum exit_code refuse_taken(const struct add *add, const xmlNode *device,
 }
 
 /* A serial port, a console or a channel. */
-static enum exit_code adapt_character_device(struct adaption *adaption, xmlNode *device)
+static enum exit_code adapt_character_device(struct add *add, xmlNode *device)
 {
 	const char *log = xml_get(xml_child(device, "log"), "file");
 	bool is_file = xml_is(device, "type", "file");
@@ -141,22 +141,20 @@ static enum exit_code adapt_character_device(struct adaption *adaption, xmlNode 
 			xml_remove(source); /* libvirt has generated it, and does so again */
 			break;
 		}
-		if (is_bound && is_taken(adaption->add, "service", port))
-			return refuse_taken(
-				adaption->add, device, arena_printf("the port %s", port));
-		if ((is_bound || is_file) && is_taken(adaption->add, "path", path))
-			return refuse_taken(adaption->add, device, arena_printf("'%s'", path));
+		if (is_bound && is_taken(add, "service", port))
+			return refuse_taken(add, device, arena_printf("the port %s", port));
+		if ((is_bound || is_file) && is_taken(add, "path", path))
+			return refuse_taken(add, device, arena_printf("'%s'", path));
 		if (is_bound)
-			listen_locally(adaption, device, source, "host");
+			listen_locally(add, device, source, "host");
 	}
-	if (is_taken(adaption->add, "file", log))
-		return refuse_taken(adaption->add, device, arena_printf("'%s'", log));
+	if (is_taken(add, "file", log))
+		return refuse_taken(add, device, arena_printf("'%s'", log));
 	return EXIT_OK;
 }
 
-static void adapt_interface(struct adaption *adaption, xmlNode *nic)
+static void adapt_interface(struct add *add, xmlNode *nic)
 {
-	struct add *add = adaption->add;
 	const char *tap = xml_get(xml_child(nic, "target"), "dev");
 
 	if (is_taken(add, "dev", tap)) {
@@ -167,42 +165,41 @@ static void adapt_interface(struct adaption *adaption, xmlNode *nic)
 	}
 }
 
-static void adapt_vsock(struct adaption *adaption, xmlNode *vsock)
+static void adapt_vsock(struct add *add, xmlNode *vsock)
 {
 	xmlNode *id = xml_child(vsock, "cid");
 
-	if (xml_is(id, "auto", "yes") || !*xml_get(id, "address") || adaption->stays)
+	if (xml_is(id, "auto", "yes") || !*xml_get(id, "address") || stays(add))
 		return;
-	add_note(adaption->add, "its <vsock> gets a free address in place of %s",
-		xml_get(id, "address"));
+	add_note(add, "its <vsock> gets a free address in place of %s", xml_get(id, "address"));
 	xml_set(id, "auto", "yes");
 	xml_set(id, "address", NULL);
 }
 
-static enum exit_code adapt_device(struct adaption *adaption, xmlNode *device)
+static enum exit_code adapt_device(struct add *add, xmlNode *device)
 {
 	if (vm_is_character_device(device))
-		return adapt_character_device(adaption, device);
+		return adapt_character_device(add, device);
 	if (xml_named(device, "graphics"))
-		adapt_graphics(adaption, device);
+		adapt_graphics(add, device);
 	else if (xml_named(device, "interface"))
-		adapt_interface(adaption, device);
+		adapt_interface(add, device);
 	else if (xml_named(device, "vsock"))
-		adapt_vsock(adaption, device);
+		adapt_vsock(add, device);
 	return EXIT_OK;
 }
 
 /* Without a <seclabel>, libvirt generates a label with each driver that the host has. */
-static void adapt_labels(struct adaption *adaption, xmlNode *parent)
+static void adapt_labels(struct add *add, xmlNode *parent)
 {
 	for (xmlNode *label = xml_child(parent, NULL), *next; label; label = next) {
 		const char *model = xml_get(label, "model");
 
 		next = xml_next(label, NULL);
 		if (!xml_named(label, "seclabel")) {
-			adapt_labels(adaption, label);
+			adapt_labels(add, label);
 		} else if (xml_is(label, "type", "dynamic") && !xml_child(label, "baselabel")) {
-			add_note(adaption->add,
+			add_note(add,
 				"its <seclabel>%s%s is dropped, so that each host uses its own security drivers",
 				*model ? " of " : "", model);
 			xml_remove(label);
@@ -212,42 +209,40 @@ static void adapt_labels(struct adaption *adaption, xmlNode *parent)
 
 /* On Xen, only the facts have the CPUs of the machine. The pins may be what makes the VM fast
  * enough, so they are not dropped. */
-static enum exit_code check_pins(struct adaption *adaption, const xmlNode *setting)
+static enum exit_code check_pins(struct add *add, const xmlNode *setting)
 {
-	const struct guest *guest = &adaption->add->guest;
+	const struct guest *guest = &add->guest;
 	long cpu = vm_needs_find_highest(xml_get(setting, "cpuset"));
 
 	for (int i = 0; i < guest->count; i++)
 		if (guest->facts[i].cpus && cpu >= guest->facts[i].cpus)
 			return cli_error(0, "change or delete that cpuset in its definition",
 				"the <%s> of '%s' names CPU %ld, and '%s' has %d CPUs",
-				name_of(setting), adaption->add->name, cpu, guest->hosts[i],
+				name_of(setting), add->name, cpu, guest->hosts[i],
 				guest->facts[i].cpus);
 	xml_each (part, setting, NULL)
-		if (check_pins(adaption, part) != EXIT_OK)
+		if (check_pins(add, part) != EXIT_OK)
 			return EXIT_REFUSED;
 	return EXIT_OK;
 }
 
 enum exit_code add_adapt_host_settings(struct add *add, xmlNode *domain)
 {
-	struct adaption adaption = { .add = add,
-		.stays = add_options.adopt && guest_is_local(&add->guest) };
 
-	if (!adaption.stays)
+	if (!stays(add))
 		replace_sdl(add, xml_child(domain, "devices"));
 	for (xmlNode *device = xml_child(xml_child(domain, "devices"), NULL); device;
 		device = xml_next(device, NULL))
-		if (adapt_device(&adaption, device) != EXIT_OK)
+		if (adapt_device(add, device) != EXIT_OK)
 			return EXIT_REFUSED;
-	adapt_labels(&adaption, domain);
+	adapt_labels(add, domain);
 	xml_each (setting, domain, NULL)
 		if (add_is_xen(add) &&
 			(xml_named(setting, "vcpu") || xml_named(setting, "cputune")) &&
-			check_pins(&adaption, setting) != EXIT_OK)
+			check_pins(add, setting) != EXIT_OK)
 			return EXIT_REFUSED;
 	guest_check_needs(&add->plan, &add->guest, domain,
-		NEED_DEVICE | (adaption.stays ? 0 : NEED_PAGES), "the VM could not start");
+		NEED_DEVICE | (stays(add) ? 0 : NEED_PAGES), "the VM could not start");
 	if (add->host_list == HOST_LIST_POOL && !vm_is_portable(domain)) {
 		add->host_list = HOST_LIST_FIXED;
 		add_note(add,

@@ -90,11 +90,6 @@ bool add_has_seed(void)
 	return add_options.image;
 }
 
-const char *add_seed_path(struct add *add)
-{
-	return guest_seed_path(add->name);
-}
-
 /*
  * Underscores and dots in the VM's name become hyphens, because a host name cannot have them.
  * relevo_seed_owner recognizes the seeds of all releases by the first two lines.
@@ -196,7 +191,7 @@ struct words add_seed_files(struct add *add)
 {
 	struct words files = { 0 };
 
-	words_add(&files, add_seed_path(add));
+	words_add(&files, guest_seed_path(add->name));
 	words_add(&files, arena_printf(GUEST_SEED_DIRECTORY "/%s-seed", add->name));
 	return files;
 }

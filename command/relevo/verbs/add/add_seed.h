@@ -11,7 +11,6 @@ enum exit_code add_check_seed(struct add *add);
 
 /* The seed is an ISO from which cloud-init reads the VM's identity. Only --image needs one. */
 bool add_has_seed(void);
-const char *add_seed_path(struct add *add);
 void add_plan_seed(struct add *add);
 
 /* The ISO and the directory that add_plan_seed() creates. */

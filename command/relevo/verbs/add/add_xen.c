@@ -10,6 +10,7 @@
 #include "cli/xml_edit.h"
 #include "guest/guest_check.h"
 #include "guest/guest_firmware.h"
+#include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
 #include "guest/hypervisor.h"
@@ -193,8 +194,8 @@ void add_write_xen_drives(struct add *add, xmlNode *domain)
 		add_note(add,
 			"its boot order is not carried over: on Xen it boots from its first disk");
 	if (add_has_seed())
-		xml_add(write_drive(devices, add_seed_path(add), SEED_TARGET, false), "readonly",
-			NULL);
+		xml_add(write_drive(devices, guest_seed_path(add->name), SEED_TARGET, false),
+			"readonly", NULL);
 	if (add_options.iso)
 		write_drive(devices, add_options.iso, ISO_TARGET, true);
 }

@@ -37,9 +37,8 @@ static struct words list_files_of(const char *reply, const char *name)
 				: NULL;
 		bool is_named = vm && vm->is_xl && strcmp(vm->name, name) == 0;
 
-		if ((is_named || strcmp(part.name, "certain") == 0) &&
-			!words_contain(&paths, part.detail))
-			words_add(&paths, part.detail);
+		if (is_named || strcmp(part.name, "certain") == 0)
+			words_add_once(&paths, part.detail);
 	}
 	return paths;
 }

@@ -19,6 +19,7 @@
 #include "remote/reply.h"
 #include "remote/shell.h"
 #include "storage/storage.h"
+#include "storage/vm_drives.h"
 #include "verbs/change/change_context.h"
 #include "verbs/change/guest_pci.h"
 
@@ -209,19 +210,13 @@ static bool is_xen(const xmlDoc *definition)
 /* Chooses "vdb" after "vda", or the next unused name. Returns false if there is none. */
 static bool find_free_name(const xmlDoc *definition, const struct guest_disk *first, char ret[32])
 {
-	size_t last = strlen(first->name) - 1;
+	const xmlNode *devices = xml_child(xmlDocGetRootElement(definition), "devices");
+	const char *prefix = arena_printf("%.*s", (int)strlen(first->name) - 1, first->name);
+	const char *name = is_xen(definition) ? hypervisor_free_xen_target(definition, 'b', 'z')
+					      : drives_find_free_target(devices, prefix, 'b');
 
-	if (is_xen(definition)) {
-		const char *name = hypervisor_free_xen_target(definition, 'b', 'z');
-
-		snprintf(ret, 32, "%s", name ? name : "");
-		return name;
-	}
-	memcpy(ret, first->name, sizeof(first->name));
-	for (ret[last] = 'b'; ret[last] < 'z' && guest_disk_element(definition, ret, NULL);
-		ret[last]++)
-		;
-	return !guest_disk_element(definition, ret, NULL);
+	snprintf(ret, 32, "%s", name ? name : "");
+	return name && !find_target(definition, name);
 }
 
 /* Adds a <disk> with the same settings as the first disk. */

@@ -31,8 +31,8 @@ static bool precedes(const xmlNode *cib, const xmlNode *first, const xmlNode *th
 
 			if (xml_is(cib_find_top(cib, xml_get(order, "first")), "id",
 				    reached.word[i]) &&
-				*next && !words_contain(&reached, next))
-				words_add(&reached, next);
+				*next)
+				words_add_once(&reached, next);
 		}
 	return words_contain(&reached, xml_get(then, "id"));
 }

@@ -25,8 +25,7 @@ static struct words list_allowed(const xmlNode *resource)
 	struct words hosts = { 0 };
 
 	xml_each (entry, xml_child(host_list_find(resource), "rule"), "expression")
-		if (!words_contain(&hosts, xml_get(entry, "value")))
-			words_add(&hosts, xml_get(entry, "value"));
+		words_add_once(&hosts, xml_get(entry, "value"));
 	return hosts;
 }
 

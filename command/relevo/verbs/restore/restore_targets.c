@@ -318,11 +318,9 @@ static enum exit_code check_firmware_owner(const struct restore *restore)
 {
 	const struct domain_firmware *firmware = &restore->guest.firmware;
 
-	if (!has_other_uuid(restore) || (!*firmware->variables && !*firmware->tpm))
+	if (!has_other_uuid(restore) || (!*firmware->variables && !*firmware->tpm) ||
+		restore_list_own_disks(restore).count)
 		return EXIT_OK;
-	for (int i = 0; i < restore->guest.count; i++)
-		if (is_present_disk(restore, &restore->guest.disks[i]))
-			return EXIT_OK;
 	return cli_error(0, "--name=NAME restores a second guest",
 		"cannot restore the firmware state of %s: it has the UUID %s, and the backup has %s",
 		restore->present->title, restore->present->uuid, restore->guest.uuid);
