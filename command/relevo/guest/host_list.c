@@ -13,6 +13,8 @@
 #include "cluster/node_status.h"
 #include "cluster/resource_status.h"
 
+#define VACANCY_PREFIX "relevo-vacant."
+
 struct words host_list_of(const xmlNode *resource)
 {
 	struct words hosts = { 0 };
@@ -246,4 +248,23 @@ struct words guest_list_online_hosts(const xmlNode *cib, const xmlDoc *monitor)
 		if (node.online && is_host(status, cib, &node) && may_run_guests(cib, node.name))
 			words_add(&hosts, node.name);
 	return hosts;
+}
+
+/* Each host leaves a vacancy of its own, so writing it again changes nothing. */
+const char *host_vacancy_name(const char *host)
+{
+	return arena_printf(VACANCY_PREFIX "%s", host ? host : "host");
+}
+
+bool host_vacancy_is_entry(const xmlNode *entry)
+{
+	return strncmp(xml_get(entry, "value"), VACANCY_PREFIX, strlen(VACANCY_PREFIX)) == 0;
+}
+
+const xmlNode *host_vacancy_find(const xmlNode *list)
+{
+	xml_each (entry, xml_child(list, "rule"), "expression")
+		if (host_vacancy_is_entry(entry))
+			return entry;
+	return NULL;
 }

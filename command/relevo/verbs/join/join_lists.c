@@ -16,7 +16,6 @@
 #include "guest/guest_groups.h"
 #include "guest/guest_parts.h"
 #include "guest/host_list.h"
-#include "guest/host_vacancy.h"
 #include "guest/vm_needs.h"
 #include "remote/cib_steps.h"
 #include "remote/reply.h"

@@ -15,7 +15,6 @@
 #include "guest/guest_groups.h"
 #include "guest/guest_parts.h"
 #include "guest/host_list.h"
-#include "guest/host_vacancy.h"
 #include "guest/hypervisor.h"
 #include "guest/placement/disk_marks.h"
 #include "guest/vm_needs.h"

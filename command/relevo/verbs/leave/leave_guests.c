@@ -10,7 +10,6 @@
 #include "cluster/capacity.h"
 #include "cluster/cib_draft.h"
 #include "guest/host_list.h"
-#include "guest/host_vacancy.h"
 #include "guest/vm_needs.h"
 #include "relocate/timed_constraints.h"
 
