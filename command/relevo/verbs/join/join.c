@@ -199,6 +199,11 @@ static bool names_host(const char *list, const char *name)
 	return list && strcasestr(list, arena_printf("%s:", name));
 }
 
+static bool has_marker(const struct join *join, const char *marker)
+{
+	return strncmp(join->old_conf, marker, strlen(marker)) == 0;
+}
+
 /* Finds this host's name and cluster. The distribution's default corosync.conf is no cluster. */
 static void read_local_conf(struct join *join)
 {
@@ -207,24 +212,16 @@ static void read_local_conf(struct join *join)
 	struct utsname host;
 	int count;
 
-	if (!join->old_conf)
-		join->old_conf = strdup("");
-	if (strncmp(join->old_conf, JOIN_MARKER_NEW, strlen(JOIN_MARKER_NEW)) == 0 &&
-		has_resources())
-		memmove(join->old_conf, join->old_conf + strlen(JOIN_MARKER_NEW),
-			strlen(join->old_conf + strlen(JOIN_MARKER_NEW)) +
-				1); /* finished by hand */
-	join->changes_network =
-		strncmp(join->old_conf, JOIN_MARKER_NETWORK, strlen(JOIN_MARKER_NETWORK)) == 0;
+	if (has_marker(join, JOIN_MARKER_NEW) && has_resources())
+		join->old_conf += strlen(JOIN_MARKER_NEW); /* finished by hand */
+	join->changes_network = has_marker(join, JOIN_MARKER_NETWORK);
 	if (join->changes_network)
-		memmove(join->old_conf, join->old_conf + strlen(JOIN_MARKER_NETWORK),
-			strlen(join->old_conf + strlen(JOIN_MARKER_NETWORK)) + 1);
+		join->old_conf += strlen(JOIN_MARKER_NETWORK);
 	count = corosync_conf_hosts(join->old_conf, hosts, PLAN_HOSTS);
 	join->is_resumed =
 		strncmp(join->old_conf, JOIN_MARKER_ADDED, strlen(JOIN_MARKER_ADDED) - 1) == 0;
 	join->is_new_cluster =
-		strncmp(join->old_conf, JOIN_MARKER_NEW, strlen(JOIN_MARKER_NEW)) == 0 ||
-		count == 0 ||
+		has_marker(join, JOIN_MARKER_NEW) || count == 0 ||
 		(prefix_parse(hosts[0].address[0], &prefix) == 0 && prefix_loopback(&prefix));
 	if (!join->is_new_cluster) {
 		join->self = session_self();
@@ -713,6 +710,7 @@ static enum exit_code run_join(char *const operands[])
 	static struct survey survey;
 	const char *network = join_options.network;
 	enum exit_code code;
+	char *conf;
 
 	if (session_require_live() != EXIT_OK)
 		return EXIT_REFUSED;
@@ -723,9 +721,10 @@ static enum exit_code run_join(char *const operands[])
 			"--replication does not know '%s'", join_options.replication);
 	if (join_check_role_options(operands) != EXIT_OK || join_check_node_options() != EXIT_OK)
 		return EXIT_REFUSED;
-	join.old_conf = corosync_conf_load();
-	if (!join.old_conf && errno != ENOENT)
+	conf = corosync_conf_load();
+	if (!conf && errno != ENOENT)
 		return cli_error(errno, NULL, "cannot read '" COROSYNC_CONF "'");
+	join.old_conf = conf ? arena_own(conf) : "";
 	read_local_conf(&join);
 	join.plan = (struct plan){ .subject = "cluster", .self = join.self };
 	code = add_named_hosts(&join, operands);
@@ -745,10 +744,6 @@ static enum exit_code run_join(char *const operands[])
 			code = services_follow_hosts();
 	}
 	join_remove_typed_passwords();
-	for (int i = 0; i < join.count; i++)
-		free(join.host[i].reply);
-	free(join.old_conf);
-	free(join.conf);
 	return code;
 }
 

@@ -241,7 +241,7 @@ static enum exit_code find_protocol(const struct join *join, struct join_device 
 
 	if (has_answered(ipmi))
 		return join_device_judge(device, ipmi, NULL);
-	memcpy(other.password_file, device->password_file, sizeof(other.password_file));
+	other.password_file = device->password_file;
 	for (int i = 0; i < device->params.count; i++)
 		words_add(&other.params, device->params.word[i]);
 	redfish = identify_system(join, &other);

@@ -44,9 +44,9 @@ struct join_options {
 extern struct join_options join_options;
 
 struct join_host {
-	const char *name; /* the node name, by which ssh finds the host */
-	char *reply;      /* the reply to relevo_join_facts */
-	char uname[256], canonical[256];
+	const char *name;  /* the node name, by which ssh finds the host */
+	const char *reply; /* the reply to relevo_join_facts */
+	const char *uname, *canonical;
 	/* The host's own address in the ssh connection, and the address from which we connected. */
 	char ssh_address[256], ssh_source[256];
 	struct corosync_node corosync; /* its entry in corosync.conf */
@@ -80,16 +80,16 @@ struct join {
 	bool is_replacement; /* the cluster already knows the joining host */
 	/* The old host was not fenced: only --is-off says that it is off. */
 	bool needs_confirmation;
-	bool lacks_files;           /* the joining host lacks the files of DRBD and the VMs */
-	char *old_conf, *conf;      /* this host's corosync.conf, and the new one */
-	bool changes_votes;         /* the new one adds a node or a quorum device */
-	bool changes_network;       /* it has other timeouts or heuristics */
-	xmlDoc *cib, *monitor;      /* NULL for a new cluster */
-	struct cib_draft future;    /* the CIB with the changes that are planned so far */
-	struct words replicas;      /* the DRBD resources that this host shares with `joining` */
-	struct words foreign_files; /* the definitions of VMs outside the zone of `joining` */
-	struct commands addresses;  /* set the migration addresses of the VM hosts */
-	struct words new_addresses; /* the same for people */
+	bool lacks_files;            /* the joining host lacks the files of DRBD and the VMs */
+	const char *old_conf, *conf; /* this host's corosync.conf, and the new one */
+	bool changes_votes;          /* the new one adds a node or a quorum device */
+	bool changes_network;        /* it has other timeouts or heuristics */
+	xmlDoc *cib, *monitor;       /* NULL for a new cluster */
+	struct cib_draft future;     /* the CIB with the changes that are planned so far */
+	struct words replicas;       /* the DRBD resources that this host shares with `joining` */
+	struct words foreign_files;  /* the definitions of VMs outside the zone of `joining` */
+	struct commands addresses;   /* set the migration addresses of the VM hosts */
+	struct words new_addresses;  /* the same for people */
 	struct join_watchdog watchdog;
 	struct plan plan;
 };

@@ -113,19 +113,13 @@ static int choose_node_id(const struct join *join, const char *conf, const char 
 	return found;
 }
 
-/* Marks corosync.conf as unfinished if the cluster is new or grows. The caller frees the result. */
-static char *prepend_marker(const struct join *join, const char *conf, const char *added)
+/* Marks corosync.conf as unfinished if the cluster is new or grows. */
+static const char *prepend_marker(const struct join *join, const char *conf, const char *added)
 {
-	const char *marker = "";
-	char *marked;
-
 	if (join->is_new_cluster)
-		marker = JOIN_MARKER_NEW;
-	else if (*added)
-		marker = arena_printf(JOIN_MARKER_ADDED "%s\n", added);
-	if (asprintf(&marked, "%s%s", marker, conf) < 0)
-		abort();
-	return marked;
+		return arena_printf(JOIN_MARKER_NEW "%s", conf);
+	return *added ? arena_printf(JOIN_MARKER_ADDED "%s\n%s", added, conf)
+		      : arena_printf("%s", conf);
 }
 
 /* The watchdog's own setting comes and goes without a warning. */

@@ -35,7 +35,7 @@ const char *join_device_input(const struct join *join, const struct join_device 
 		const char *value =
 			is_local ? fence_param_value(param) : join_device_masked_value(param);
 
-		if (is_local && *device->password_file && strcmp(name, "password_file") == 0)
+		if (is_local && device->password_file && strcmp(name, "password_file") == 0)
 			value = device->password_file;
 		if (strncmp(name, "pcmk_", 5) != 0)
 			text = arena_printf("%s%s=%s\n", text, name, value);

@@ -9,9 +9,9 @@
 struct join_device {
 	const char *target, *agent;
 	struct words params;
-	char password_file[PATH_MAX]; /* on this host, or "" */
-	const char *password;         /* from --fence, for the installed file; or NULL */
-	bool finds_protocol;          /* it is from --bmc, or from the prompt */
+	const char *password_file; /* on this host, or NULL */
+	const char *password;      /* from --fence, for the installed file; or NULL */
+	bool finds_protocol;       /* it is from --bmc, or from the prompt */
 	bool is_tested;
 	struct words notes; /* what the summary says about it */
 };

@@ -32,7 +32,7 @@
 
 struct backing_disk {
 	/* `path` is on the joining host, and `local_path` is the same disk on this host. */
-	char resource[DRBD_NAME_MAX], path[256], local_path[256];
+	const char *resource, *path, *local_path;
 	long long size, present_size; /* bytes here, and on the joining host; 0: it is missing */
 	char content[64];             /* the type of its present content, or "" */
 	bool is_volume;               /* it is created with lvcreate */
@@ -55,11 +55,10 @@ static struct {
 /* Lists each disk once, even if several resources keep their metadata on it. */
 static void add_disk(const char *resource, const xmlNode *remote, const xmlNode *local)
 {
-	struct backing_disk disk = { 0 };
+	struct backing_disk disk = {
+		.resource = resource, .path = xml_text(remote), .local_path = xml_text(local)
+	};
 
-	xml_copy_text(disk.path, sizeof(disk.path), remote);
-	xml_copy_text(disk.local_path, sizeof(disk.local_path), local);
-	snprintf(disk.resource, sizeof(disk.resource), "%s", resource);
 	disk.is_vacant = remote && xml_is(remote->parent->parent, "name", DRBD_VACANT_HOST);
 	if (*disk.path != '/')
 		return;
@@ -120,9 +119,9 @@ static enum exit_code check_name(const struct join *join, const xmlDoc *config)
 static enum exit_code assign_vacant_replica(
 	struct join *join, const xmlNode *replica, const xmlNode *local)
 {
-	char local_address[256], address[256];
+	const char *local_address = xml_text(xml_child(local, "address"));
+	char address[256];
 
-	xml_copy_text(local_address, sizeof(local_address), xml_child(local, "address"));
 	if (!join_find_peer_address(join, local_address, address))
 		return cli_error(0, "set up that link there first",
 			"'%s' has no address in the network of %s, by which DRBD resource '%s' is reached",
@@ -260,7 +259,7 @@ static bool needs_new_disks(struct join *join, const char *name)
 			occupied = disk->path;
 	}
 	if (occupied && !storage.kept_disk)
-		storage.kept_disk = arena_printf("%s", occupied);
+		storage.kept_disk = occupied;
 	return !occupied;
 }
 
@@ -286,8 +285,7 @@ static void drop_intact_disks(struct join *join)
 			continue;
 		join->lacks_files |= storage.disk[i].is_vacant ||
 				     !is_configured_on_joining_host(join, storage.disk[i].resource);
-		if (!words_contain(&storage.renewed, storage.disk[i].resource))
-			words_add(&storage.renewed, arena_printf("%s", storage.disk[i].resource));
+		words_add_once(&storage.renewed, storage.disk[i].resource);
 		storage.disk[count++] = storage.disk[i];
 	}
 	storage.count = count;

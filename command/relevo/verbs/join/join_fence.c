@@ -72,7 +72,7 @@ static const char *find_target(const struct join *join, const char *name)
 static void use_password_file(struct join_device *device, const char *file)
 {
 	words_add(&device->params, arena_printf("password_file=" PASSWORD_FILE, device->target));
-	snprintf(device->password_file, sizeof(device->password_file), "%s", file);
+	device->password_file = file;
 }
 
 static void add_bmc(
@@ -141,8 +141,7 @@ static enum exit_code parse_device_list(struct join *join, const char *option, c
 			return cli_error(0, "HOST:..., once for each host of the cluster",
 				"--%s has '%s'", option, abbreviate(entry));
 		if (is_bmc)
-			add_bmc(target, value, join_options.bmc_user,
-				join_options.bmc_password ? join_options.bmc_password : "");
+			add_bmc(target, value, join_options.bmc_user, join_options.bmc_password);
 		else if (add_other_device(target, value) != EXIT_OK)
 			return EXIT_REFUSED;
 	}
@@ -155,8 +154,9 @@ static void abort_prompt(int number)
 	if (fencing.echo_is_off)
 		tcsetattr(STDIN_FILENO, TCSANOW, &fencing.terminal);
 	for (int i = 0; i < fencing.count; i++)
-		if (strncmp(fencing.device[i].password_file, TYPED_PASSWORD,
-			    strlen(TYPED_PASSWORD)) == 0)
+		if (fencing.device[i].password_file &&
+			strncmp(fencing.device[i].password_file, TYPED_PASSWORD,
+				strlen(TYPED_PASSWORD)) == 0)
 			unlink(fencing.device[i].password_file);
 	_exit(128 + number);
 }
@@ -188,7 +188,8 @@ static void prompt_line(const char *question, bool secret, char ret[256])
 static enum exit_code prompt_for_bmc(const char *target)
 {
 	static char user[256], password[256];
-	char address[256], answer[256], password_file[PATH_MAX];
+	const char *password_file = arena_printf(TYPED_PASSWORD "-%s", target);
+	char address[256], answer[256];
 
 	prompt_line(arena_printf("BMC address of %s (Enter if none): ", target), false, address);
 	if (!*address)
@@ -205,7 +206,6 @@ static enum exit_code prompt_for_bmc(const char *target)
 			0, NULL, "nothing was done: no password for the BMC of '%s'", target);
 	if (*answer)
 		snprintf(password, sizeof(password), "%s", answer);
-	snprintf(password_file, sizeof(password_file), TYPED_PASSWORD "-%s", target);
 	mkdir(STATE_DIR, 0700);
 	add_bmc(target, address, user, password_file);
 	if (file_write(password_file, password, strlen(password), 0600) < 0)
@@ -495,7 +495,7 @@ void join_plan_fencing_files(struct join *join)
 	for (int i = 0; i < fencing.count; i++) {
 		const struct join_device *device = &fencing.device[i];
 
-		if (*device->password_file)
+		if (device->password_file)
 			plan_add_step(plan, join->self, "install -D -m 600 %s " PASSWORD_FILE,
 				device->password_file, device->target);
 		else if (device->password)

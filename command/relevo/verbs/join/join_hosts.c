@@ -512,12 +512,11 @@ enum exit_code join_read_hosts(struct join *join)
 	for (int i = 0; i < join->count; i++) {
 		struct join_host *host = &join->host[i];
 
-		host->reply = calls[i].text;
+		host->reply = arena_own(calls[i].text);
 		if (code != EXIT_OK)
 			continue;
-		snprintf(host->uname, sizeof(host->uname), "%s", join_host_fact(host, "uname"));
-		snprintf(host->canonical, sizeof(host->canonical), "%s",
-			join_host_fact(host, "canonical"));
+		host->uname = join_host_fact(host, "uname");
+		host->canonical = join_host_fact(host, "canonical");
 		if (host->is_node && !host->was_member)
 			host->name = spell_new_node(host);
 	}

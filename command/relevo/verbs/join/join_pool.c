@@ -352,21 +352,16 @@ static void consider(
 static void check_target(struct join *join, struct target *target)
 {
 	xmlNode *trial = join_lasting_cib(join->future.cib);
-	char *text = NULL;
-	size_t size;
+	struct arena_text text;
 
 	target->files = arena_alloc((size_t)target->survey->count * sizeof(*target->files));
-	target->table = open_memstream(&text, &size);
-	if (!target->table)
-		abort();
+	target->table = arena_text_open(&text);
 	/* A VM may run only where its DRBD resources may, so these come first. */
 	cib_each_of_agent (mirror, join->future.cib, mirror_agents)
 		consider(join, target, mirror, trial);
 	cib_each_of_agent (vm, join->future.cib, guest_agents)
 		consider(join, target, vm, trial);
-	if (fclose(target->table) != 0)
-		abort();
-	target->input = arena_own(text);
+	target->input = arena_text_close(&text);
 	if (target->fixed)
 		cli_report("warning",
 			"these VMs have fixed hosts, and cannot run on '%s':%s (relevo change VM hosts=HOST,... adds it)",

@@ -135,7 +135,7 @@ static enum exit_code take_reply(struct survey_node *node, const struct host_cal
 			0, NULL, "nothing was done: cannot query '%s': %s", node->name, call->why);
 	if (!node->answers)
 		return EXIT_OK;
-	node->reply = arena_printf("%s", call->text);
+	node->reply = call->text;
 	host_facts_parse(&node->facts, node->name, node->reply);
 	node->memory = node->facts.memory >> 20;
 	return EXIT_OK;
@@ -165,10 +165,10 @@ enum exit_code survey_read(struct survey *ret, const struct join *join)
 			};
 	host_call_all(join->self, calls, count, &deadline);
 	for (int i = 0; i < count; i++) {
+		arena_own(calls[i].text);
 		if (code == EXIT_OK)
 			code = take_reply(
 				(struct survey_node *)survey_find(ret, calls[i].host), &calls[i]);
-		free(calls[i].text);
 	}
 	for (int i = 0; i < ret->count; i++)
 		ret->has_certificate |= has_part(&ret->node[i], "certificate");
