@@ -15,6 +15,11 @@ bool join_is_quorum_node(const xmlNode *node)
 	return value && cib_is_true(value);
 }
 
+bool join_share_zone(const xmlNode *cib, const char *one, const char *other)
+{
+	return cib_is_in_zone(cib_node_by_name(cib, one), cib_zone(cib_node_by_name(cib, other)));
+}
+
 bool join_needs_sbd(const struct join *join, const struct join_host *host)
 {
 	const xmlNode *cib = xmlDocGetRootElement(join->cib), *device = NULL;

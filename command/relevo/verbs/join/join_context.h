@@ -116,6 +116,9 @@ const char *join_host_fact(const struct join_host *host, const char *name);
 /* True if a <node>, which may be NULL, has joined as a quorum node. */
 bool join_is_quorum_node(const xmlNode *node);
 
+/* True if two nodes of a <cib> are in the same zone. */
+bool join_share_zone(const xmlNode *cib, const char *one, const char *other);
+
 /* True if this command sets up sbd on the host. */
 bool join_needs_sbd(const struct join *join, const struct join_host *host);
 

@@ -131,15 +131,6 @@ static enum exit_code assign_vacant_replica(
 	return EXIT_OK;
 }
 
-/* The data of this host's VMs does not go to a host of another zone. */
-static bool shares_zone(const struct join *join)
-{
-	const xmlNode *cib = join->future.cib;
-
-	return cib_is_in_zone(cib_node_by_name(cib, join->joining->name),
-		cib_zone(cib_node_by_name(cib, join->self)));
-}
-
 static enum exit_code find_disks(struct join *join, const xmlNode *resource)
 {
 	const xmlNode *remote = drbd_config_host(resource, join->joining->uname);
@@ -160,7 +151,9 @@ static enum exit_code find_disks(struct join *join, const xmlNode *resource)
 		return cli_error(0, "run it on the host that has the other replica",
 			"nothing was done: DRBD resource '%s' of '%s' has no replica here", name,
 			join->joining->name);
-	if (code == EXIT_OK && local && !remote && shares_zone(join) &&
+	/* The data of this host's VMs does not go to a host of another zone. */
+	if (code == EXIT_OK && local && !remote &&
+		join_share_zone(join->future.cib, join->joining->name, join->self) &&
 		(remote = drbd_config_host(resource, DRBD_VACANT_HOST)))
 		code = assign_vacant_replica(join, remote, local_section);
 	if (code != EXIT_OK || !local || !remote)

@@ -180,8 +180,7 @@ static void find_banned_hosts(const struct join *join, const struct survey *surv
 		bool is_in_zone = !list->hosts.count, is_prepared = node->answers;
 
 		for (int j = 0; j < list->hosts.count; j++)
-			is_in_zone |= cib_is_in_zone(cib_node_by_name(cib, node->name),
-				cib_zone(cib_node_by_name(cib, list->hosts.word[j])));
+			is_in_zone |= join_share_zone(cib, node->name, list->hosts.word[j]);
 		if (!is_in_zone || !node->is_vm_host || is_joining(join, node) ||
 			!constraints_forbid(primitive, node->name) ||
 			survey_is_banned_by_add(primitive, node->name))
@@ -200,13 +199,12 @@ static bool may_run_in_whole_zone(
 	const struct join *join, const struct survey *survey, const xmlNode *vm, const char *host)
 {
 	const xmlNode *cib = xmlDocGetRootElement(vm->doc);
-	const char *zone = cib_zone(cib_node_by_name(cib, host));
 
 	for (int i = 0; i < survey->count; i++) {
 		const struct survey_node *node = &survey->node[i];
 
 		if (node->is_vm_host && !is_joining(join, node) &&
-			cib_is_in_zone(cib_node_by_name(cib, node->name), zone) &&
+			join_share_zone(cib, node->name, host) &&
 			constraints_forbid(vm, node->name))
 			return false;
 	}

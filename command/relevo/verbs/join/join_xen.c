@@ -11,15 +11,6 @@ static bool is_set_up(const struct survey_node *node)
 	return node->is_vm_host && node->answers && node->host && node->host->runs_guests;
 }
 
-static bool share_zone(
-	const struct join *join, const struct survey_node *node, const struct survey_node *other)
-{
-	const xmlNode *cib = join->future.cib;
-
-	return cib_is_in_zone(
-		cib_node_by_name(cib, node->name), cib_zone(cib_node_by_name(cib, other->name)));
-}
-
 /* Xen does not compare all CPU features before a live migration, and libvirt compares none. */
 static void warn_of_difference(const struct survey_node *node, const struct survey_node *other)
 {
@@ -40,7 +31,7 @@ static enum exit_code check_host(
 	for (const struct survey_node *other = survey->node; other < survey->node + survey->count;
 		other++) {
 		if (other == node || !other->is_vm_host || !other->answers ||
-			!share_zone(join, node, other))
+			!join_share_zone(join->future.cib, node->name, other->name))
 			continue;
 		if (node->facts.has_unbooted_xen && other->facts.is_xen)
 			return cli_error(0,
