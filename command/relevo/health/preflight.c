@@ -260,8 +260,7 @@ static void add_finding(
 {
 	struct words *list = verdict == VERDICT_WARN ? &preflight->warnings : &preflight->obstacles;
 
-	if (!words_contain(list, description))
-		words_add(list, description);
+	words_add_once(list, description);
 	if (verdict > preflight->verdict) {
 		preflight->verdict = verdict;
 		preflight->reason = description;

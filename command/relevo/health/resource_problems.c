@@ -112,16 +112,13 @@ void find_service_problems(struct finder *finder, const struct cluster_service *
 /* The nodes in a list such as "a,b". */
 static node_set find_listed_nodes(const struct cluster_state *cluster, const char *list)
 {
+	const struct words *names = words_split_list(list);
 	node_set nodes = { 0 };
 
-	for (int i = 0; i < cluster->nodes; i++) {
-		const char *name = cluster->node[i].name;
-
-		for (const char *at = list; *at; at += strcspn(at, ","), at += strspn(at, ","))
-			if (strcspn(at, ",") == strlen(name) &&
-				strncasecmp(at, name, strlen(name)) == 0)
+	for (int i = 0; i < cluster->nodes; i++)
+		for (int j = 0; j < names->count; j++)
+			if (strcasecmp(names->word[j], cluster->node[i].name) == 0)
 				node_set_add(&nodes, i);
-	}
 	return nodes;
 }
 

@@ -59,10 +59,9 @@ static const char *find_target_address(const xmlNode *cib, const xmlNode *primit
 static long query_link_speed(const xmlNode *cib, const struct migration *vm)
 {
 	const char *address = find_target_address(cib, cib_find_primitive(cib, vm->id), vm->to);
-	auto_free char *reply = NULL;
+	auto_free char *reply = host_run(session_self(), vm->from,
+		shell_command("relevo_link_speed %s", address), QUERY_MS, NULL);
 
-	reply = host_run(session_self(), vm->from, shell_command("relevo_link_speed %s", address),
-		QUERY_MS, NULL);
 	if (reply)
 		reply[strcspn(reply, "\n")] = '\0';
 	return parse_number(reply);
@@ -84,7 +83,6 @@ void migrations_estimate(struct migrations *migrations, const xmlDoc *cib)
 	const xmlNode *root = xmlDocGetRootElement(cib);
 	long mbit = -1, mib = 0;
 	bool has_history = false;
-	char memory[24];
 
 	for (int i = 0; i < migrations->count; i++) {
 		struct migration *vm = &migrations->each[i];
@@ -109,7 +107,7 @@ void migrations_estimate(struct migrations *migrations, const xmlDoc *cib)
 		migrations->basis = "earlier migrations";
 	else if (mib)
 		migrations->basis = arena_printf("%s of memory, %s link of %ld Mbit/s",
-			format_bytes(memory, (long long)mib << 20), mbit ? "a" : "an assumed",
+			format_size((long long)mib << 20), mbit ? "a" : "an assumed",
 			mbit ? mbit : ASSUMED_MBIT);
 }
 

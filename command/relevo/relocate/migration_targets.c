@@ -57,8 +57,7 @@ static void note_unchecked(struct survey *survey, const struct storage_access *q
 	const char *note = arena_printf("%s '%s' %s not checked: %s", subject, question->host, verb,
 		question->unchecked ? question->unchecked : "a path has a line break");
 
-	if (!words_contain(&survey->notes, note))
-		words_add(&survey->notes, note);
+	words_add_once(&survey->notes, note);
 }
 
 static bool is_system_disk(const char *mount)

@@ -165,9 +165,8 @@ static struct words list_interrupted(
 			!xml_is(action, "action", "promote") &&
 			!xml_is(action, "action", "reload") &&
 			!xml_is(action, "action", "migrate") &&
-			!words_contain(&change->primitives, id) && !words_contain(&names, id) &&
-			!role_has_action(before, id))
-			words_add(&names, id);
+			!words_contain(&change->primitives, id) && !role_has_action(before, id))
+			words_add_once(&names, id);
 	}
 	return names;
 }

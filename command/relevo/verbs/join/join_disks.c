@@ -293,7 +293,6 @@ static enum exit_code check_disk(
 	const struct host_facts *facts = &storage.facts[1];
 	struct volume_id volume = { .group = "" };
 	const struct host_group *group;
-	char size[24];
 
 	if (local_volume && volume_parse(disk->path, &volume) &&
 		drbd_check_sectors(&storage.facts[0], local_volume->group, facts, volume.group) !=
@@ -306,7 +305,7 @@ static enum exit_code check_disk(
 			disk->content);
 	if (disk->present_size && disk->present_size < disk->size)
 		return cli_error(0, NULL, "'%s' on '%s' is too small: it needs %s", disk->path,
-			join->joining->name, format_bytes(size, disk->size));
+			join->joining->name, format_size(disk->size));
 	if (disk->present_size)
 		return EXIT_OK;
 	if (host_find_volume(facts, disk->path))
@@ -377,14 +376,13 @@ void join_describe_disks(const struct join *join)
 {
 	long long sum = 0;
 	int mirrors = storage.renewed.count;
-	char size[24];
 
 	for (int i = 0; i < storage.count; i++)
 		sum += storage.disk[i].size;
 	if (mirrors)
 		printf("  %-8s %d DRBD resource%s (%s with metadata), synchronised from %s while the guests run\n",
-			join->joining->name, mirrors, mirrors == 1 ? "" : "s",
-			format_bytes(size, sum), join->self);
+			join->joining->name, mirrors, mirrors == 1 ? "" : "s", format_size(sum),
+			join->self);
 	if (storage.kept_disk)
 		printf("  %-8s keeps what is on %s, which its DRBD resource does not use now (--overwrite "
 		       "resynchronises it)\n",

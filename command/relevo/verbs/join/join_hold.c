@@ -11,8 +11,7 @@ static struct words held;
 
 void join_hold_vm(const xmlNode *vm)
 {
-	if (!words_contain(&held, xml_get(vm, "id")))
-		words_add(&held, arena_printf("%s", xml_get(vm, "id")));
+	words_add_once(&held, arena_printf("%s", xml_get(vm, "id")));
 }
 
 static void check_node(

@@ -116,9 +116,8 @@ static enum exit_code check_packages(const struct join *join, const struct join_
 	for (int i = 0; i < lacks.count; i++) {
 		const char *colon = strchr(lacks.word[i], ':');
 
-		if (colon && words_contain(wanted, lacks.word[i]) &&
-			!words_contain(&packages, colon + 1))
-			words_add(&packages, colon + 1);
+		if (colon && words_contain(wanted, lacks.word[i]))
+			words_add_once(&packages, colon + 1);
 	}
 	if (!packages.count)
 		return EXIT_OK;

@@ -92,7 +92,6 @@ static bool set_utilization(const struct join *join, const struct survey_node *n
 {
 	static const char *const unlimited[] = { "cpu", "hv_memory" };
 	long long memory = cib_memory(entry);
-	char size[24];
 
 	if (nodes.memory && takes_options(join, node))
 		memory = nodes.memory;
@@ -105,7 +104,7 @@ static bool set_utilization(const struct join *join, const struct survey_node *n
 	if (takes_options(join, node) && memory > node->memory)
 		cli_report("warning",
 			"'%s' has only %s of memory, which is less than its VMs may use",
-			node->name, format_bytes(size, node->memory << 20));
+			node->name, format_size(node->memory << 20));
 	for (size_t i = 0; i < ARRAY_SIZE(unlimited); i++)
 		if (!cib_option(entry, "utilization", unlimited[i]))
 			set_value(entry, "utilization", unlimited[i], UNLIMITED);
@@ -141,10 +140,9 @@ static bool update_node(const struct join *join, const struct survey_node *node)
 static const char *describe_node(const xmlNode *node)
 {
 	const char *site = cib_option(node, "instance_attributes", "site"), *text = "";
-	char size[24];
 
 	if (cib_memory(node) >= 0)
-		text = arena_printf(", has %s for VMs", format_bytes(size, cib_memory(node) << 20));
+		text = arena_printf(", has %s for VMs", format_size(cib_memory(node) << 20));
 	if (*cib_zone(node))
 		text = arena_printf("%s, is in zone %s", text, cib_zone(node));
 	if (site)

@@ -106,13 +106,13 @@ static long long track_heartbeat(
 {
 	const char *value_key = arena_printf("heartbeat-%ld", node_id);
 	const char *since_key = arena_printf("since-%ld", node_id);
-	char old[32], since[24];
+	char old[32];
 
 	if (*value && state_get(state, value_key, old, sizeof(old)) && strcmp(old, value) == 0 &&
-		state_get(state, since_key, since, sizeof(since)))
-		return strtoll(since, NULL, 10);
+		state_get_number(state, since_key))
+		return state_get_number(state, since_key);
 	state_set(state, value_key, *value ? value : NULL);
-	state_set(state, since_key, *value ? arena_printf("%lld", now) : NULL);
+	state_set_number(state, since_key, *value ? now : 0);
 	return now;
 }
 

@@ -140,7 +140,6 @@ static const char *describe_activity(const struct side *side, const struct clust
 
 static void print_side(const struct side *side, const struct scope *scope, FILE *to)
 {
-	char size[24];
 
 	for (int i = 0; i < scope->users; i++)
 		cli_print_line(to, "%s: %s %s here", side->host, scope->user[i]->name,
@@ -153,7 +152,7 @@ static void print_side(const struct side *side, const struct scope *scope, FILE 
 			cli_print_line(to, "  %s is connected, and stays as it is", resource);
 		else
 			cli_print_line(to, "  %s would lose %s of changes (%s%s)", resource,
-				format_bytes(size, replica->changed_kib * 1024),
+				format_size(replica->changed_kib * 1024),
 				replica->is_primary ? "Primary, " : "",
 				drbd_disk_name(replica->disk));
 	}
