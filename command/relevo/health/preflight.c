@@ -81,11 +81,8 @@ static void keep_problem(void *data, const struct problem *problem)
 	struct preflight_problems *all = data;
 	struct problem *copy;
 
-	all->each = reallocarray(all->each, (size_t)all->count + 1, sizeof(*all->each));
-	if (!all->each)
-		abort();
-	copy = &all->each[all->count++];
-	*copy = *problem;
+	arena_append(all->each, all->count, *problem);
+	copy = &all->each[all->count - 1];
 	copy->text = arena_printf("%s", problem->text);
 	copy->advice = arena_printf("%s", problem->advice);
 	copy->command = arena_printf("%s", problem->command);
@@ -110,7 +107,6 @@ struct preflight_problems preflight_find_problems(const struct cluster_query *qu
 	find_unfit_hosts(&finder);
 	find_replica_conditions(&finder);
 	find_failed_verifications(&finder);
-	arena_own(all.each);
 	return all;
 }
 

@@ -17,26 +17,21 @@
 /* The longest silence while a VM migrates. */
 #define PROGRESS_MS 60000
 
-static struct migrations allocate_list(int capacity)
-{
-	return (struct migrations){ .each = arena_alloc(
-					    ((size_t)capacity + 1) * sizeof(struct migration)) };
-}
-
 static void add_migration(struct migrations *list, const xmlDoc *cib, const char *id,
 	const char *from, const char *to)
 {
 	const xmlNode *primitive = cib_find_primitive(xmlDocGetRootElement(cib), id);
 
 	if (primitive)
-		list->each[list->count++] = (struct migration){
-			.id = arena_printf("%s", id),
-			.from = from,
-			.to = to,
-			.is_vm = cib_kind(primitive) == KIND_GUEST,
-			.was_on_target = history_has_arrival(xmlDocGetRootElement(cib), to, id),
-			.source_start = history_begun(xmlDocGetRootElement(cib), from, id),
-		};
+		arena_append(list->each, list->count,
+			(struct migration){ .id = arena_printf("%s", id),
+				.from = from,
+				.to = to,
+				.is_vm = cib_kind(primitive) == KIND_GUEST,
+				.was_on_target =
+					history_has_arrival(xmlDocGetRootElement(cib), to, id),
+				.source_start =
+					history_begun(xmlDocGetRootElement(cib), from, id) });
 }
 
 static bool has_dependent(const char *id, const struct service_moves *predicted, const xmlDoc *cib)
@@ -56,7 +51,7 @@ static bool has_dependent(const char *id, const struct service_moves *predicted,
 
 struct migrations migrations_predicted(const struct service_moves *predicted, const xmlDoc *cib)
 {
-	struct migrations list = allocate_list(predicted->count);
+	struct migrations list = { 0 };
 
 	for (int i = 0; i < predicted->count; i++) {
 		const struct service_move *service = &predicted->each[i];
@@ -83,9 +78,8 @@ const char *migrations_format(const struct migrations *migrations)
 struct migrations migrations_parse(const char *text, const xmlDoc *cib)
 {
 	const struct words *words = words_split(text);
-	struct migrations list = allocate_list(words->count / 2);
+	struct migrations list = { .inherited = true };
 
-	list.inherited = true;
 	for (int i = 0; i + 1 < words->count; i += 2)
 		add_migration(&list, cib, words->word[i], words->word[i + 1], "");
 	return list;

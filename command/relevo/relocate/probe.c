@@ -21,6 +21,7 @@
 #include "balancing/served.h"
 #include "base/file.h"
 #include "base/value.h"
+#include "cli/arena.h"
 #include "cli/common.h"
 #include "cluster/cluster_tools.h"
 #include "net/prefix.h"
@@ -312,14 +313,12 @@ static int allow_sockets(int count)
 int probe_start(struct probe *probe)
 {
 	int slots = probe->count * ATTEMPTS, r = allow_sockets(slots);
-	auto_free struct pollfd *polled = calloc((size_t)slots + 1, sizeof(*polled));
-	auto_free struct attempt *attempts = calloc((size_t)slots + 1, sizeof(*attempts));
+	struct pollfd *polled = arena_alloc((size_t)slots * sizeof(*polled));
+	struct attempt *attempts = arena_alloc((size_t)slots * sizeof(*attempts));
 	pid_t parent = getpid();
 
 	if (r < 0)
 		return r;
-	if (!polled || !attempts)
-		return -ENOMEM;
 	for (int i = 0; i < probe->count; i++)
 		if (probe->targets[i].answered)
 			probe->targets[i].answered = deadline_now();

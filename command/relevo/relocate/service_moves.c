@@ -20,17 +20,15 @@ static char *read_place(const xmlDoc *reply, const xmlNode *element, enum move_k
 static void add_service(
 	struct service_moves *to, const xmlNode *element, const xmlNode *top, enum move_kind kind)
 {
-	struct service_move *service = &to->each[to->count++];
 	auto_free char *home = read_place(to->document, element, kind);
 
-	*service = (struct service_move){
-		.element = element,
-		.id = xml_get(element, "id"),
-		.top = xml_get(top, "id"),
-		.kind = kind,
-		.home = arena_printf("%s", home),
-		.to = "",
-	};
+	arena_append(to->each, to->count,
+		(struct service_move){ .element = element,
+			.id = xml_get(element, "id"),
+			.top = xml_get(top, "id"),
+			.kind = kind,
+			.home = arena_printf("%s", home),
+			.to = "" });
 }
 
 /* Pacemaker adds a guest node's connection by itself, and no constraint can refer to it. */
@@ -41,28 +39,23 @@ static bool is_guest_connection(const struct service_moves *services, const xmlN
 		       .is_guest;
 }
 
-/* Adds the services below `parent`. Before the array is allocated, only returns an upper bound. */
-static int add_services(struct service_moves *to, const xmlNode *parent, const xmlNode *top)
+/* Adds the services below `parent`. */
+static void add_services(struct service_moves *to, const xmlNode *parent, const xmlNode *top)
 {
-	int count = 0;
 
 	xml_each (child, parent, NULL) {
 		if (xml_named(child, "group")) {
-			count += add_services(to, child, child);
+			add_services(to, child, child);
 			continue;
 		}
 		if (strncmp(xml_get(child, "resource_agent"), "stonith:", 8) == 0 ||
 			is_guest_connection(to, child))
-			continue;
-		count += 2;
-		if (!to->each)
 			continue;
 		add_service(to, child, top ? top : child,
 			xml_named(child, "resource") ? MOVE_PRIMITIVE : MOVE_CLONE);
 		if (xml_is(child, "multi_state", "true"))
 			add_service(to, child, child, MOVE_PROMOTED);
 	}
-	return count;
 }
 
 static void find_kept_stopped(struct service_moves *services, const xmlDoc *reply)
@@ -86,11 +79,8 @@ static void find_kept_stopped(struct service_moves *services, const xmlDoc *repl
 
 void service_moves_begin(xmlDoc *reply, struct service_moves *ret)
 {
-	int capacity;
 
 	*ret = (struct service_moves){ .document = arena_own_xml(reply) };
-	capacity = add_services(ret, xml_child(scheduler_status(reply), "resources"), NULL);
-	ret->each = arena_alloc(((size_t)capacity + 1) * sizeof(*ret->each));
 	add_services(ret, xml_child(scheduler_status(reply), "resources"), NULL);
 	find_kept_stopped(ret, reply);
 }
@@ -145,18 +135,6 @@ void service_moves_predict(struct service_moves *services, const xmlDoc *reply)
 		}
 }
 
-static void add_stay(struct service_move *service, const char *place, long long since)
-{
-	struct service_stay *stays =
-		arena_alloc(((size_t)service->stay_count + 1) * sizeof(*stays));
-
-	for (int i = 0; i < service->stay_count; i++)
-		stays[i] = service->stays[i];
-	service->stays = stays;
-	service->stays[service->stay_count++] =
-		(struct service_stay){ since, arena_printf("%s", place) };
-}
-
 void service_moves_update(struct service_moves *services, const xmlDoc *reply, long long when)
 {
 	const xmlNode *resources = xml_child(scheduler_status(reply), "resources");
@@ -168,7 +146,8 @@ void service_moves_update(struct service_moves *services, const xmlDoc *reply, l
 
 		service->left |= strcmp(place, service->home) != 0;
 		if (!service->stay_count || strcmp(place, move_current_place(service)) != 0)
-			add_stay(service, place, when);
+			arena_append(service->stays, service->stay_count,
+				(struct service_stay){ when, arena_printf("%s", place) });
 	}
 	find_kept_stopped(services, reply);
 }

@@ -78,7 +78,7 @@ struct move {
 	struct relocation_record record; /* `home` of its services is their target */
 	struct relocation run;
 	struct service_moves predicted; /* what the cluster will do to each service */
-	char *description;              /* the same as text */
+	const char *description;        /* the same as text */
 };
 
 static bool is_movable(const struct cluster_service *service)
@@ -488,8 +488,8 @@ static enum exit_code make_plan(struct move *move)
 	xmlDoc *cib = arena_own_xml(xmlCopyDoc(move->query.cluster.cib->doc, 1)), *final_cib = NULL;
 	struct service_moves after = { 0 };
 	char why[REASON_MAX] = "no memory";
-	size_t size;
-	FILE *to = open_memstream(&move->description, &size);
+	struct arena_text text;
+	FILE *to = arena_text_open(&text);
 	enum exit_code code;
 
 	set_targets(move, &move->record.services);
@@ -497,7 +497,7 @@ static enum exit_code make_plan(struct move *move)
 	timed_constraints_strip(cib);
 	cleanup_simulate(xmlDocGetRootElement(cib), list_cleaned(move));
 	timed_constraints_add(&move->run.constraints, &move->record.services, cib);
-	if (to && scheduler_final_cib(cib, &final_cib, why) == 0)
+	if (scheduler_final_cib(cib, &final_cib, why) == 0)
 		timed_constraints_strip(arena_own_xml(final_cib));
 	if (!final_cib || predict_moves(cib, &move->predicted, why) < 0 ||
 		predict_moves(final_cib, &after, why) < 0)
@@ -516,8 +516,7 @@ static enum exit_code make_plan(struct move *move)
 		relocate_plan_migrations(&move->run, &move->predicted, cib, to);
 		preflight_print_warnings(&preflight, to);
 	}
-	if (to)
-		fclose(to);
+	move->description = arena_text_close(&text);
 	return code;
 }
 
@@ -529,9 +528,8 @@ static enum exit_code confirm_plan(struct move *move)
 	enum exit_code code;
 
 	while ((code = await_readiness(move)) == EXIT_OK && move->count) {
-		auto_free char *confirmed = move->description;
+		const char *confirmed = move->description;
 
-		move->description = NULL;
 		code = make_plan(move);
 		if (code != EXIT_OK || (confirmed && strcmp(confirmed, move->description) == 0))
 			break;
@@ -618,7 +616,6 @@ static enum exit_code run_move(char *const operands[])
 	if (code == EXIT_OK)
 		code = execute_move(&move);
 	cluster_query_free(&move.query);
-	free(move.description);
 	return resumption_exit_code(&resumption, code);
 }
 
