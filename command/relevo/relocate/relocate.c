@@ -551,7 +551,17 @@ int relocate_await_health(struct relocation *relocation)
 	return r;
 }
 
-int relocate_fail_back(struct relocation *relocation, int (*release)(struct relocation *relocation))
+int relocate_release_drain(void)
+{
+	char why[REASON_MAX];
+	int r = drain_remove_constraints(why);
+
+	if (r < 0)
+		cli_error(0, NULL, "cannot change the cluster's configuration: %s", why);
+	return r;
+}
+
+int relocate_fail_back(struct relocation *relocation)
 {
 	int r = relocate_await_health(relocation);
 
@@ -561,8 +571,8 @@ int relocate_fail_back(struct relocation *relocation, int (*release)(struct relo
 	if (!prepare_failback(relocation))
 		return -ENXIO;
 	r = renew_constraints(relocation, 0);
-	if (r == 0)
-		r = release(relocation);
+	if (r == 0 && relocation->marker.kind == RELOCATION_FAILBACK)
+		r = relocate_release_drain();
 	if (r < 0)
 		return r;
 	r = relocate_poll_until(relocation, is_failback_complete, 0);

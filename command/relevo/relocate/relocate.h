@@ -47,12 +47,14 @@ void relocate_cancel_failback(struct relocation *relocation);
 
 /*
  * Fails back the services that are not on their `home`. Waits for healthy nodes and DRBD resources,
- * writes the failback constraints, and calls `release` to remove the constraints that keep the
+ * writes the failback constraints, and at the end of a drain removes the constraints that keep the
  * services away. Returns 0; -EINPROGRESS if the cluster finishes by itself; or another -errno, such
  * as -EINTR, if nothing was changed. -ENXIO means that a host cannot run its VM.
  */
-int relocate_fail_back(
-	struct relocation *relocation, int (*release)(struct relocation *relocation));
+int relocate_fail_back(struct relocation *relocation);
+
+/* Removes the constraints of a drain. Reports a failure, and returns -errno. */
+int relocate_release_drain(void);
 
 /*
  * Moves each service that has a change to its `home`, whatever that does to other services, and

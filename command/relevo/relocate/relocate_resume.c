@@ -149,12 +149,6 @@ static void report_services_down(struct relocation *relocation)
 			relocate_record_down(relocation, &services->each[i]);
 }
 
-static int keep_constraints(struct relocation *relocation)
-{
-	(void)relocation;
-	return 0;
-}
-
 static enum exit_code fail_back_drill(struct takeover *takeover)
 {
 	struct relocation *relocation = &takeover->relocation;
@@ -170,7 +164,7 @@ static enum exit_code fail_back_drill(struct takeover *takeover)
 	}
 	if (timed_constraints_lift(why) < 0)
 		return report_unfinished(takeover, why);
-	r = relocate_fail_back(relocation, keep_constraints);
+	r = relocate_fail_back(relocation);
 	if (r == -ENXIO)
 		relocate_cancel_failback(relocation);
 	if (r == -ENXIO || r == -EINPROGRESS)

@@ -202,18 +202,6 @@ static int write_constraints(const struct relocation *relocation,
 	return draft_commit(&draft, why);
 }
 
-static int remove_constraints(struct relocation *relocation)
-{
-	char why[REASON_MAX];
-	int r = drain_remove_constraints(why);
-
-	(void)relocation;
-
-	if (r < 0)
-		cli_error(0, NULL, "cannot change the cluster's configuration: %s", why);
-	return r;
-}
-
 /* Refuses if the other nodes are unhealthy, or a drained node has the last UpToDate replica. */
 static enum exit_code check_health(
 	const struct relocation *relocation, const struct cluster_query *query)
@@ -660,8 +648,8 @@ static enum exit_code end_drain(struct relocation *relocation, enum drain_action
 		cli_error(0, NULL, "the VMs without failover wait for the failback: %s", why);
 	if (!waits) /* the host that they were to go to may be down */
 		relocate_remove_limit(relocation);
-	r = !waits    ? remove_constraints(relocation)
-	    : drained ? relocate_fail_back(relocation, remove_constraints)
+	r = !waits    ? relocate_release_drain()
+	    : drained ? relocate_fail_back(relocation)
 		      : relocate_await_health(relocation);
 	if (r == -ENXIO)
 		return action == DRAIN_END &&
