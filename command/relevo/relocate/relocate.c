@@ -161,6 +161,35 @@ static int is_failback_complete(struct relocation *relocation, const xmlDoc *rep
 	return is_placed(relocation, reply) ? relocate_check_clients(relocation) : 0;
 }
 
+enum exit_code relocate_choose_site(struct relocation *relocation)
+{
+	const char *name = relocation->record->name;
+	const xmlNode *configuration =
+		xml_child(xmlDocGetRootElement(relocation->cib), "configuration");
+	char hint[NAME_LIST_MAX] = "";
+	int count = 0, all = 0;
+
+	for (int by_name = 0; by_name < 2 && !count; by_name++)
+		xml_each (node, xml_child(configuration, "nodes"), "node") {
+			all += !by_name;
+			if (by_name)
+				name_list_add(hint, "there are ", xml_get(node, "uname"));
+			if (by_name ? !xml_is(node, "uname", name)
+				    : strcmp(cib_site(node), name) != 0)
+				continue;
+			if (count == CLUSTER_NODES_MAX)
+				return cli_error(0, NULL, "site '%s' has more than %d nodes", name,
+					CLUSTER_NODES_MAX);
+			relocation->constraints.nodes[count++] = xml_get(node, "uname");
+		}
+	if (!count)
+		return cli_error(0, hint,
+			"'%s' is not a node, and no node has the attribute site=%s", name, name);
+	if (count == all)
+		return cli_error(0, NULL, "site '%s' is the whole cluster", name);
+	return EXIT_OK;
+}
+
 enum exit_code relocate_check_conflicts(
 	const struct relocation *relocation, const xmlDoc *cib, FILE *output)
 {

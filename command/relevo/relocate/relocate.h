@@ -10,6 +10,9 @@
 
 #include "relocate/relocation.h"
 
+/* Sets the nodes to drain, from the site or node that the record names. */
+enum exit_code relocate_choose_site(struct relocation *relocation);
+
 /* Refuses if an activity in `cib` is in conflict (cluster/activities/conflicts.h). `output` gets
  * warnings. */
 enum exit_code relocate_check_conflicts(

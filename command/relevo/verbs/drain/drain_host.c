@@ -31,7 +31,6 @@
 #include "relocate/migration_targets.h"
 #include "relocate/relocate.h"
 #include "relocate/relocate_resume.h"
-#include "relocate/relocate_site.h"
 #include "relocate/relocation.h"
 #include "relocate/relocation_migrations.h"
 #include "relocate/relocation_record.h"

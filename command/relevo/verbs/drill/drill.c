@@ -24,7 +24,6 @@
 #include "relocate/probe.h"
 #include "relocate/relocate.h"
 #include "relocate/relocate_resume.h"
-#include "relocate/relocate_site.h"
 #include "relocate/relocation.h"
 #include "relocate/relocation_migrations.h"
 #include "relocate/relocation_record.h"
