@@ -35,7 +35,7 @@ struct relocation {
 	FILE *output;                         /* for progress messages */
 
 	struct migrations migrations; /* of the present phase */
-	bool has_set_order;           /* of migration_order.h */
+	bool has_set_order;           /* of relocation_migrations.h */
 	bool has_set_limit;           /* of migration_limit.h */
 	long grace_ms;                /* see relocate_await_idle() */
 	time_t failback_time;         /* when the cluster starts to fail back by itself */

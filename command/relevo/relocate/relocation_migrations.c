@@ -4,14 +4,69 @@
 #include "relocate/relocation_migrations.h"
 
 #include "cli/common.h"
+#include "cli/xml_edit.h"
+#include "cluster/cib_draft.h"
+#include "cluster/cluster_tools.h"
+#include "cluster/constraints.h"
 #include "cluster/session.h"
 #include "relocate/migration_estimate.h"
 #include "relocate/migration_limit.h"
-#include "relocate/migration_order.h"
 #include "relocate/migrations.h"
 #include "relocate/relocation.h"
 #include "relocate/service_moves.h"
 #include "remote/operation.h"
+
+#define ORDER_PREFIX "relevo-migration-order-"
+#define ORDERS       "/cib/configuration/constraints/rsc_order[starts-with(@id,'" ORDER_PREFIX "')]"
+
+/* Only a VM that precedes nothing is delayed, so that the orderings cannot form a loop. */
+static bool may_wait(const struct migration *migration, const xmlDoc *cib)
+{
+	const xmlNode *primitive = cib_find_primitive(xmlDocGetRootElement(cib), migration->id);
+
+	if (!migration->is_vm || migration->has_dependent || !primitive ||
+		cib_top(primitive) != primitive)
+		return false;
+	constraints_each (constraint, primitive, "rsc_order")
+		if (xml_is(constraint, "first", migration->id) ||
+			xml_child(constraint, "resource_set"))
+			return false;
+	return true;
+}
+
+/*
+ * A service that is ordered after a migrating resource stops at once, and starts only after that
+ * migration. With migration-limit it would be down for the whole queue of VMs, so temporary
+ * optional orderings put such migrations first. Pacemaker applies an ordering of two starts to
+ * their migrations, too. Returns 1, 0 if none is needed, or -errno and `why`.
+ */
+static int set_order(const struct migrations *migrations, const xmlDoc *cib, char why[REASON_MAX])
+{
+	struct cib_draft draft = draft_begin(NULL);
+	xmlNode *constraints = draft_section(draft.cib, "constraints");
+	int count = 0, r;
+
+	for (int i = 0; i < migrations->count; i++)
+		for (int j = 0; j < migrations->count && migrations->each[i].has_dependent; j++)
+			if (may_wait(&migrations->each[j], cib))
+				xml_add(constraints, "rsc_order", "id",
+					arena_printf(ORDER_PREFIX "%d", ++count), "kind",
+					"Optional", "symmetrical", "false", "first",
+					migrations->each[i].id, "then", migrations->each[j].id,
+					NULL);
+	r = draft_commit(&draft, why);
+	return r < 0 ? r : count > 0;
+}
+
+static bool has_order(const xmlDoc *cib)
+{
+	const xmlNode *configuration = cib_configuration(xmlDocGetRootElement(cib));
+
+	xml_each (constraint, xml_child(configuration, "constraints"), "rsc_order")
+		if (strncmp(xml_get(constraint, "id"), ORDER_PREFIX, strlen(ORDER_PREFIX)) == 0)
+			return true;
+	return false;
+}
 
 void relocate_plan_migrations(struct relocation *relocation, const struct service_moves *predicted,
 	const xmlDoc *cib, FILE *output)
@@ -27,7 +82,7 @@ void relocate_plan_migrations(struct relocation *relocation, const struct servic
 void relocate_prepare_migrations(struct relocation *relocation)
 {
 	char why[REASON_MAX];
-	int r = migration_order_set(&relocation->migrations, relocation->cib, why);
+	int r = set_order(&relocation->migrations, relocation->cib, why);
 
 	operation_hold_lease(RELOCATION_LEASE);
 	relocation->has_set_order |= r != 0;
@@ -51,8 +106,8 @@ void relocate_remove_limit(struct relocation *relocation)
 	if ((relocation->has_set_limit || migration_limit_is_temporary(relocation->cib)) &&
 		migration_limit_remove(why) < 0)
 		cli_error(0, NULL, "the temporary migration-limit stays: %s", why);
-	if ((relocation->has_set_order || migration_order_exists(relocation->cib)) &&
-		migration_order_remove(why) < 0)
+	if ((relocation->has_set_order || has_order(relocation->cib)) &&
+		cluster_delete_all(ORDERS, why) < 0)
 		cli_error(0, NULL, "the temporary order of the migrations stays: %s", why);
 }
 
