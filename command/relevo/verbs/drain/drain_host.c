@@ -269,14 +269,9 @@ static enum exit_code predict_moves_with_room(
 	struct service_moves *services = &record->services;
 	size_t size = (size_t)relocation->record->services.count * sizeof(*services->each);
 	xmlDoc *cib = arena_own_xml(xmlCopyDoc((xmlDoc *)relocation->cib, 1));
-	const xmlNode *options =
-		xml_child(cib_configuration(xmlDocGetRootElement(cib)), "crm_config");
 	struct relocation trial = *relocation;
 
-	xml_each (set, options, "cluster_property_set")
-		xml_each (pair, set, "nvpair")
-			if (xml_is(pair, "name", "placement-strategy"))
-				xml_set((xmlNode *)pair, "value", "default");
+	draft_set_property(xmlDocGetRootElement(cib), "placement-strategy", "default");
 	*record = *relocation->record;
 	services->each = memcpy(arena_alloc(size), services->each, size);
 	trial.record = record;

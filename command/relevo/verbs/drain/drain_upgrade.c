@@ -25,6 +25,7 @@
 #include "health/preflight_live.h"
 #include "relocate/relocation.h"
 #include "remote/cib_edits.h"
+#include "remote/host_facts.h"
 #include "remote/plan.h"
 #include "remote/plan_cluster.h"
 #include "remote/plan_run.h"
@@ -64,7 +65,7 @@ enum upgrade_state { STATE_DONE, STATE_PENDING, STATE_INSTALLED, STATE_REBOOTING
 static const char *const state_names[] = { "done", "wanted", "installed", "restarts" };
 
 struct host {
-	char name[CLUSTER_NAME_MAX];
+	const char *name;
 	enum upgrade_state state;
 	bool is_qnetd; /* it is no cluster node, but the host of qnetd */
 	bool selected; /* this command upgrades it */
@@ -116,7 +117,7 @@ static void add_qnetd_host(struct upgrade *upgrade)
 
 	if (!conf || !corosync_conf_get(conf, "quorum.device.net.host", value))
 		return;
-	snprintf(host->name, sizeof(host->name), "%.*s", (int)sizeof(host->name) - 1, value);
+	host->name = arena_printf("%s", value);
 	corosync_conf_get(conf, "totem.cluster_name", upgrade->cluster);
 	host->is_qnetd = host->selected = true;
 	upgrade->count++;
@@ -136,10 +137,9 @@ static enum exit_code find_hosts(struct upgrade *upgrade, const char *name, cons
 	cib_each_node (node, root)
 		is_site = is_site || (name && strcmp(cib_site(node), named) == 0);
 	cib_each_node (node, root) {
-		struct host *host = &upgrade->host[upgrade->count];
+		struct host *host = &upgrade->host[upgrade->count++];
 
-		upgrade->count++;
-		snprintf(host->name, sizeof(host->name), "%s", xml_get(node, "uname"));
+		host->name = xml_get(node, "uname");
 		host->state = read_state(node);
 		host->drained = drain && strcmp(drain->node, host->name) == 0;
 		host->selected = !name || strcmp(is_site ? cib_site(node) : host->name, named) == 0;
@@ -458,18 +458,14 @@ static bool is_member(const char *name)
 	return node.online && !node.pending;
 }
 
-/* True if the node is a full member of the cluster, and has no reboot pending by its attribute. */
-static bool is_online(const char *name)
+/* True if the node is a full member of the cluster, and has no reboot pending. */
+static bool has_rejoined(const struct upgrade *upgrade, const struct host *host)
 {
 	session_round();
 	const xmlNode *cib = xmlDocGetRootElement(session_cib());
 
-	return cib && !history_attribute(cib, name, REBOOT_ATTRIBUTE) && is_member(name);
-}
-
-static bool has_rejoined(const struct upgrade *upgrade, const struct host *host)
-{
-	return is_online(host->name) && has_rebooted(upgrade, host);
+	return cib && !history_attribute(cib, host->name, REBOOT_ATTRIBUTE) &&
+	       is_member(host->name) && has_rebooted(upgrade, host);
 }
 
 /* A host that stays up while `host` reboots. */
@@ -800,9 +796,8 @@ static enum exit_code abandon_upgrade(struct upgrade *upgrade)
 enum exit_code drain_check_no_upgrade(void)
 {
 	struct commands query = shell_command("relevo_check_upgrade_lock " LOCK);
-	struct host_call calls[PLAN_HOSTS] = { 0 };
-	enum exit_code code = EXIT_OK;
-	int count = 0;
+	const struct host_call *calls;
+	struct words hosts = { 0 };
 	xmlDoc *cib = session_cib();
 
 	if (!cib)
@@ -813,17 +808,13 @@ enum exit_code drain_check_no_upgrade(void)
 	/* An installation outlives the command that began it. */
 	shell_add(&query, "relevo_check_upgrade_lock " LOCK ".line");
 	cib_each_node (node, xmlDocGetRootElement(cib))
-		if (count < PLAN_HOSTS)
-			calls[count++] = (struct host_call){ .host = xml_get(node, "uname"),
-				.commands = query };
-	host_call_all(session_self(), calls, count, session_deadline());
-	for (int i = 0; i < count; i++) {
-		if (code == EXIT_OK && strncmp(calls[i].text, "busy", 4) == 0)
-			code = cli_error(0, "wait for it, or interrupt it there",
+		words_add(&hosts, xml_get(node, "uname"));
+	calls = host_ask_each(session_self(), &hosts, query, cli_options.timeout);
+	for (int i = 0; i < hosts.count; i++)
+		if (strncmp(calls[i].text, "busy", 4) == 0)
+			return cli_error(0, "wait for it, or interrupt it there",
 				"not now: a rolling upgrade is running on %s", calls[i].host);
-		free(calls[i].text);
-	}
-	return code;
+	return EXIT_OK;
 }
 
 enum exit_code drain_upgrade(const char *name)
