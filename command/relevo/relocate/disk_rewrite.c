@@ -64,16 +64,10 @@ enum exit_code disk_rewrite_check_stop(const struct disk_rewrite *rewrite, bool 
 	return code;
 }
 
-static void record_here(struct operation *operation)
-{
-	if (operation->is_recorded)
-		return;
-	operation_record(operation, session_self());
-}
-
 void disk_rewrite_record(struct disk_rewrite *rewrite)
 {
-	record_here(rewrite->operation);
+	if (!rewrite->operation->is_recorded)
+		operation_record(rewrite->operation, session_self());
 }
 
 void disk_rewrite_note(struct disk_rewrite *rewrite, const char *note)
@@ -158,7 +152,7 @@ static enum exit_code finish_and_start(const struct disk_rewrite *rewrite)
 	enum exit_code code;
 
 	start->command = words_split(arena_printf("start %s", rewrite->resource));
-	record_here(start);
+	operation_record(start, session_self());
 	operation_finish(rewrite->operation);
 	if (!volume_hold_end()) {
 		operation_abandon(start);

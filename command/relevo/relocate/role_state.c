@@ -59,27 +59,19 @@ bool role_has_action(const xmlDoc *reply, const char *primitive)
 	return false;
 }
 
-/* The next failed action of the service after `last`, on the node of `state`; or NULL. */
-static const xmlNode *next_failure(
-	const struct role_change *change, const xmlNode *state, const xmlNode *last)
-{
-	while ((last = history_next_failure(state, last)))
-		if (words_contain(&change->primitives, xml_get(last->parent, "id")))
-			return last;
-	return NULL;
-}
-
 const char *role_describe_failures(const struct role_change *change)
 {
 	struct words failures = { 0 };
 
 	xml_each (state, xml_child(role_cib(change), "status"), "node_state")
-		for (const xmlNode *failure = next_failure(change, state, NULL); failure;
-			failure = next_failure(change, state, failure))
-			words_add(&failures,
-				arena_printf("%s on %s has failed%s%s",
-					xml_get(failure, "operation"), xml_get(state, "uname"),
-					*xml_get(failure, "exit-reason") ? ": " : "",
-					xml_get(failure, "exit-reason")));
+		for (const xmlNode *failure = NULL;
+			(failure = history_next_failure(state, failure));)
+			if (words_contain(&change->primitives, xml_get(failure->parent, "id")))
+				words_add(&failures,
+					arena_printf("%s on %s has failed%s%s",
+						xml_get(failure, "operation"),
+						xml_get(state, "uname"),
+						*xml_get(failure, "exit-reason") ? ": " : "",
+						xml_get(failure, "exit-reason")));
 	return words_join(&failures, "; ");
 }
