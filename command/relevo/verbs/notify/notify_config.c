@@ -29,15 +29,6 @@ struct words *notify_config_recipients(const struct notify_config *config)
 	return words_split_list(config->target[CHANNEL_MAIL]);
 }
 
-/* True for visible ASCII characters other than these. */
-static bool is_plain(const char *text, const char *forbidden)
-{
-	for (; *text; text++)
-		if (*text <= ' ' || *text > '~' || strchr(forbidden, *text))
-			return false;
-	return true;
-}
-
 /* A URL that was given to the wrong option may have a password. */
 static const char *hide_url(const char *value)
 {
@@ -50,7 +41,7 @@ static bool is_address(const char *address)
 {
 	const char *at = strchr(address, '@');
 
-	return is_plain(address, "<>()[],;:\\\"|/") && *address != '-' && at != address &&
+	return text_is_visible(address, "<>()[],;:\\\"|/") && *address != '-' && at != address &&
 	       (!at || (at[1] && !strchr(at + 1, '@'))) && strlen(address) <= ADDRESS_MAX;
 }
 

@@ -16,6 +16,19 @@
 #define NAMES_SHOWN    4 /* in the subject */
 #define CLOCK_SLACK    2 /* seconds between the clocks of two nodes */
 
+const char *text_replace(const char *text, char character, const char *replacement)
+{
+	char *replaced = arena_alloc(strlen(text) * strlen(replacement) + 1), *at = replaced;
+
+	for (; *text; text++) {
+		if (*text == character)
+			at = stpcpy(at, replacement);
+		else
+			*at++ = *text;
+	}
+	return replaced;
+}
+
 __attribute__((format(printf, 2, 3))) static void add_line(FILE *to, const char *format, ...)
 {
 	va_list args;

@@ -24,4 +24,7 @@ struct message {
 struct message message_compose(enum event event, const struct cluster_query *query,
 	const struct notice *last, const char *self, long long now);
 
+/* Replaces each such character. The replacement must not be empty. */
+const char *text_replace(const char *text, char character, const char *replacement);
+
 #endif

@@ -102,16 +102,7 @@ static const char *run_program(struct child *child)
 /* A string in curl's configuration. The text has no control characters. */
 static const char *quote_for_curl(const char *text)
 {
-	char *quoted = arena_alloc(2 * strlen(text) + 3), *at = quoted;
-
-	*at++ = '"';
-	for (; *text; text++) {
-		if (*text == '"' || *text == '\\')
-			*at++ = '\\';
-		*at++ = *text;
-	}
-	*at = '"';
-	return quoted;
+	return arena_printf("\"%s\"", text_replace(text_replace(text, '\\', "\\\\"), '"', "\\\""));
 }
 
 /* `options` are lines of curl's configuration. The last one takes the path of the body. */
@@ -156,19 +147,6 @@ static const char *add_reply(const char *why, const struct url *url, const char 
 	if (at[-1] == ' ')
 		at[-1] = '\0';
 	return arena_printf("%s: %s", why, plain_format(shown, sizeof(shown), line));
-}
-
-/* SMTP needs CRLF, and its SIZE must count those characters. */
-static const char *with_crlf(const char *text)
-{
-	char *converted = arena_alloc(2 * strlen(text) + 1), *at = converted;
-
-	for (; *text; text++) {
-		if (*text == '\n')
-			*at++ = '\r';
-		*at++ = *text;
-	}
-	return converted;
 }
 
 /* curl greets with the URL's path. Without one it would take the name of the uploaded file. */
@@ -248,7 +226,8 @@ static bool has_temporary_error(const char *dialogue)
  */
 static const char *send_by_smtp(const struct message *message, const struct notify_config *config)
 {
-	const char *mail = with_crlf(message_to_mail(message, config));
+	/* SMTP needs CRLF, and its SIZE must count those characters. */
+	const char *mail = text_replace(message_to_mail(message, config), '\n', "\r\n");
 	const char *envelope = list_envelope(message, config), *why;
 	struct child child = { 0 };
 	struct url url;

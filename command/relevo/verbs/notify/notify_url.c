@@ -133,10 +133,10 @@ static bool may_contain_server(const char *login)
 	return begins_with_server(login, "/?# ");
 }
 
-static bool has_only_url_characters(const char *text)
+bool text_is_visible(const char *text, const char *forbidden)
 {
 	for (; *text; text++)
-		if (*text <= ' ' || *text > '~' || *text == '"' || *text == '\\')
+		if (*text <= ' ' || *text > '~' || strchr(forbidden, *text))
 			return false;
 	return true;
 }
@@ -166,7 +166,7 @@ enum url_result url_parse(const char *text, const char *scheme, struct url *ret)
 		read_login(login, ret);
 		rest = at + 1;
 	}
-	if (!has_only_url_characters(rest))
+	if (!text_is_visible(rest, "\"\\"))
 		return URL_BAD_CHARACTER;
 	path = rest + strcspn(rest, "/?#");
 	if (!read_host(copy_range(rest, path), ret))

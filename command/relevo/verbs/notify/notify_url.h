@@ -48,4 +48,7 @@ const char *url_hide_secrets(const struct url *url, const char *text);
  */
 const char *url_find_in_text(const char *text);
 
+/* True for visible ASCII characters other than these. */
+bool text_is_visible(const char *text, const char *forbidden);
+
 #endif

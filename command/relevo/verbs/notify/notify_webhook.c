@@ -67,23 +67,10 @@ static const char *dump_json(json_t *object)
 	return arena_printf("%s", text);
 }
 
-static const char *replace(const char *text, char character, const char *replacement)
-{
-	char *replaced = arena_alloc(strlen(text) * strlen(replacement) + 1), *at = replaced;
-
-	for (; *text; text++) {
-		if (*text == character)
-			at = stpcpy(at, replacement);
-		else
-			*at++ = *text;
-	}
-	return replaced;
-}
-
 /* Markdown is off in a code block, and only backticks can end the block. */
 static const char *to_code_block(const char *text)
 {
-	return arena_printf("```\n%s```", replace(text, '`', "\\x60"));
+	return arena_printf("```\n%s```", text_replace(text, '`', "\\x60"));
 }
 
 /* Mattermost and Rocket.Chat show only "text", so it begins with the subject. */
@@ -103,8 +90,10 @@ static const char *format_json(const struct message *message, const char *text)
 /* Google Chat refuses any other key. */
 static const char *format_slack(const struct message *message, const char *text)
 {
-	text = arena_printf("%s\n%s", replace(message->subject, '`', "\\x60"), to_code_block(text));
-	text = replace(replace(replace(text, '&', "&amp;"), '<', "&lt;"), '>', "&gt;");
+	text = arena_printf(
+		"%s\n%s", text_replace(message->subject, '`', "\\x60"), to_code_block(text));
+	text = text_replace(
+		text_replace(text_replace(text, '&', "&amp;"), '<', "&lt;"), '>', "&gt;");
 	return dump_json(json_pack("{s:s}", "text", text));
 }
 
@@ -113,7 +102,7 @@ static const char *format_discord(const struct message *message, const char *tex
 	const char *subject = message->subject;
 
 	for (const char *special = "\\*_~`|[<"; *special; special++)
-		subject = replace(subject, *special, arena_printf("\\%c", *special));
+		subject = text_replace(subject, *special, arena_printf("\\%c", *special));
 	return dump_json(json_pack("{s:s, s:{s:[]}}", "content",
 		arena_printf("**%s**\n%s", subject, to_code_block(text)), "allowed_mentions",
 		"parse"));
