@@ -85,7 +85,6 @@ static void keep_problem(void *data, const struct problem *problem)
 	copy = &all->each[all->count - 1];
 	copy->text = arena_printf("%s", problem->text);
 	copy->advice = arena_printf("%s", problem->advice);
-	copy->command = arena_printf("%s", problem->command);
 }
 
 /* A wait reports the first problem, so a missing node precedes the replicas that it explains. */

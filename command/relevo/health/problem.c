@@ -39,10 +39,9 @@ void set_advice(struct finder *finder, const char *advice, ...)
 {
 	va_list args;
 
-	free(finder->command);
 	finder->advice = advice;
 	va_start(args, advice);
-	finder->command = strdup(shell_line(args));
+	finder->command = shell_line(args);
 	va_end(args);
 }
 
@@ -67,7 +66,6 @@ void report_problem(struct finder *finder, enum problem_code code, struct proble
 	va_end(args);
 	finder->take(finder->data, &problem);
 	finder->count++;
-	free(finder->command);
 	finder->command = NULL;
 	finder->advice = NULL;
 }

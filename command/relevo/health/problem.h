@@ -97,7 +97,7 @@ struct finder {
 
 	/* For the next problem that is reported. */
 	const char *advice;
-	char *command;
+	const char *command;
 };
 
 struct problem_subject about_cluster(void);

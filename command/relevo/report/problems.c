@@ -371,7 +371,6 @@ int problems_find(const struct cluster_query *query, problem_taker *take, void *
 	if (query->cluster.quorate)
 		find_in_forecasts(&finder);
 	find_overdue_backups(&finder, time(NULL));
-	free(finder.command);
 	return finder.count;
 }
 

@@ -32,8 +32,7 @@ static const char *format_begin(long long begun)
 static void advise(struct finder *finder, const char *advice, const char *command)
 {
 	set_advice(finder, advice, NULL);
-	free(finder->command);
-	finder->command = strdup(command);
+	finder->command = arena_printf("%s", command);
 }
 
 static struct activity *list_activities(const struct cluster_query *query)

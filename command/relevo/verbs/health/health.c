@@ -81,7 +81,6 @@ static enum exit_code show_reports(void)
 			print_host(&finder, i);
 		code = finder.count ? EXIT_PROBLEM : EXIT_OK;
 	}
-	free(finder.command);
 	cluster_query_free(&query);
 	return code;
 }
