@@ -66,8 +66,7 @@ enum exit_code disk_rewrite_check_stop(const struct disk_rewrite *rewrite, bool 
 
 void disk_rewrite_record(struct disk_rewrite *rewrite)
 {
-	if (!rewrite->operation->is_recorded)
-		operation_record(rewrite->operation, session_self());
+	operation_record(rewrite->operation, session_self());
 }
 
 void disk_rewrite_note(struct disk_rewrite *rewrite, const char *note)
