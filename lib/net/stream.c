@@ -24,13 +24,7 @@
 /* The longest line that control_lines() gives, in bytes with its end. */
 #define CONTROL_LINE_MAX 8192
 
-union socket_address {
-	struct sockaddr any;
-	struct sockaddr_in v4;
-	struct sockaddr_in6 v6;
-};
-
-static socklen_t fill_address(union socket_address *to, const struct prefix *address, int port)
+socklen_t tcp_fill_address(union socket_address *to, const struct prefix *address, int port)
 {
 	*to = (union socket_address){ .any.sa_family = (sa_family_t)address->family };
 	if (address->family == AF_INET) {
@@ -74,7 +68,7 @@ int tcp_connect_to(const struct sockaddr *to, socklen_t size, const struct deadl
 int tcp_connect(const struct prefix *address, int port, const struct deadline *deadline)
 {
 	union socket_address to;
-	socklen_t size = fill_address(&to, address, port);
+	socklen_t size = tcp_fill_address(&to, address, port);
 
 	return tcp_connect_to(&to.any, size, deadline);
 }

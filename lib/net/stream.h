@@ -3,12 +3,22 @@
 #ifndef RELEVO_STREAM_H
 #define RELEVO_STREAM_H
 
+#include <netinet/in.h>
 #include <stddef.h>
 #include <sys/socket.h>
 #include <sys/types.h>
 
 #include "base/deadline.h"
 #include "prefix.h"
+
+union socket_address {
+	struct sockaddr any;
+	struct sockaddr_in v4;
+	struct sockaddr_in6 v6;
+};
+
+/* Makes the socket address of an IP address and a port. Returns its size. */
+socklen_t tcp_fill_address(union socket_address *to, const struct prefix *address, int port);
 
 /* Connects. A descriptor, or -errno: -ECONNREFUSED, -EHOSTUNREACH, -ETIMEDOUT ... */
 int tcp_connect(const struct prefix *address, int port, const struct deadline *deadline);

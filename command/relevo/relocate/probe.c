@@ -110,23 +110,10 @@ static int probe_add_target(struct probe *probe, const struct prefix *address, l
 	return 0;
 }
 
-static socklen_t socket_address(const struct probe_target *target, struct sockaddr_storage *ret)
+/* Without a known port, use the discard port, on which hardly any host listens. */
+static int choose_port(const struct probe_target *target)
 {
-	/* Without a known port, use the discard port, on which hardly any host listens. */
-	in_port_t port = htons((uint16_t)(target->port ? target->port : 9));
-	struct sockaddr_in6 *ipv6 = (struct sockaddr_in6 *)ret;
-	struct sockaddr_in *ipv4 = (struct sockaddr_in *)ret;
-
-	memset(ret, 0, sizeof(*ret));
-	ret->ss_family = (sa_family_t)target->address.family;
-	if (ret->ss_family == AF_INET6) {
-		ipv6->sin6_port = port;
-		memcpy(&ipv6->sin6_addr, target->address.bytes, 16);
-		return sizeof(*ipv6);
-	}
-	ipv4->sin_port = port;
-	memcpy(&ipv4->sin_addr, target->address.bytes, 4);
-	return sizeof(*ipv4);
+	return target->port ? target->port : 9;
 }
 
 /* Sends a request, and returns true if the server speaks HTTP. */
@@ -146,9 +133,7 @@ static void *try_target(void *data)
 {
 	struct probe_target *target = data;
 	struct deadline deadline = deadline_in(TIMEOUT_MS);
-	struct sockaddr_storage to;
-	socklen_t size = socket_address(target, &to);
-	auto_close int fd = tcp_connect_to((struct sockaddr *)&to, size, &deadline);
+	auto_close int fd = tcp_connect(&target->address, choose_port(target), &deadline);
 
 	target->answered = 0;
 	if (fd >= 0 || (fd == -ECONNREFUSED && !target->port))
@@ -194,14 +179,14 @@ static void pause_target(struct probe_target *target, long took, long long now)
 
 static void start_attempt(struct prober *prober, struct probe_target *target)
 {
-	struct sockaddr_storage to;
-	socklen_t size = socket_address(target, &to);
-	int fd = socket(to.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+	union socket_address to;
+	socklen_t size = tcp_fill_address(&to, &target->address, choose_port(target));
+	int fd = socket(to.any.sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 
 	if (fd < 0)
 		return;
 	if (prober->count == prober->slots ||
-		(connect(fd, (struct sockaddr *)&to, size) < 0 && errno != EINPROGRESS)) {
+		(connect(fd, &to.any, size) < 0 && errno != EINPROGRESS)) {
 		if (errno == ECONNREFUSED && !target->port)
 			record_answer(target);
 		close(fd);
