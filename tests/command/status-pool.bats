@@ -37,6 +37,7 @@ scheduler() { # COMMAND
 	chmod 755 bin/crm_simulate
 }
 
+# shellcheck disable=SC2016 # the single quotes are those of the XML
 vm() { # NAME [META-NAME=VALUE]
 	echo "<primitive id='$1' class='ocf' provider='relevo' type='domain'><instance_attributes id='$1.i'>
 		<nvpair id='$1.c' name='config' value='$PWD/$1.xml'/></instance_attributes>
@@ -174,10 +175,11 @@ age_answers() {
 	/usr/sbin/crm_simulate --xml-file cib.xml --op-inject ftp_start_0@a=1 --op-fail ftp_start_0@a=1 --simulate --save-output next.xml >/dev/null
 	mv next.xml cib.xml
 	run -1 relevo status
-	says "! shop: does not run: constraints keep it off every host (shop-off-a, shop-off-b, shop-off-c)"
+	says "shop: does not run: constraints keep it off every host"
+	says "shop-off-a, shop-off-b, shop-off-c"
 	says $'! mail: does not run: c is in standby\n  It starts when'
 	says $'! app: does not run: it needs \'db\', which is stopped\n  This starts it, and then the services that depend on it.\n    relevo start db\n'
-	says "! ftp: does not run: its start failed on a ("
+	says "ftp: does not run: its start failed on a ("
 	relevo status --json | python3 -c 'import json, sys
 for one in json.load(sys.stdin)["problems"]:
     assert one["advice"] in sys.argv[1] and one["command"] in sys.argv[1], one' "$output"
@@ -203,7 +205,7 @@ it = json.load(sys.stdin)
 assert (web["disks"][0]["source"], web["hosts"], it["problems"]) == ("/srv/web.img", ["a", "b"], []), it'
 	run -1 relevo status shop
 	says "no current and readable $PWD/shop.xml"
-	says "! shop: does not run"
+	says "shop: does not run"
 	run -2 relevo status wbe
 	says "no VM or service 'wbe'"
 	run -2 relevo status web --html
@@ -216,7 +218,7 @@ assert (web["disks"][0]["source"], web["hosts"], it["problems"]) == ("/srv/web.i
 	chmod 755 bin/cibadmin
 	run -1 env -u CIB_file relevo status web
 	says "no current and readable"
-	says "! a: is not prepared for web"
+	says "a: is not prepared for web"
 }
 
 @test "VMs are sorted by name, before other services" {

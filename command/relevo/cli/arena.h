@@ -21,8 +21,8 @@ void *arena_grow(void *array, int count, size_t size);
 
 /* Appends a value to such an array, and raises `count`. Both are evaluated several times. */
 #define arena_append(array, count, ...)                                                            \
-	((array) = arena_grow(array, count, sizeof(*(array))), (array)[count] = (__VA_ARGS__),     \
-		(void)(count)++)
+	((array) = arena_grow(array, count, sizeof(__typeof__(*(array)))),                         \
+		(array)[count] = (__VA_ARGS__), (void)(count)++)
 
 /* A stream that collects a text. */
 struct arena_text {

@@ -27,9 +27,11 @@ struct edit {
 	const char *id;    /* of `top` */
 };
 
+/* NOLINTBEGIN(bugprone-macro-parentheses): the first argument is a declared name */
 #define each_constraint(one, edit)                                                                 \
 	for (xmlNode *one = xml_child((edit)->entries->constraints, NULL), *next = NULL;           \
 		(one) && (next = xml_next(one, NULL), true); (one) = next)
+/* NOLINTEND(bugprone-macro-parentheses) */
 
 bool change_is_placement(const struct change_request *request)
 {

@@ -51,6 +51,7 @@ static struct tracked *track(struct timeline *timeline, char type, const char *n
 	struct tracked *one;
 
 	key_table_each (i, timeline->by_name, name, timeline->count) {
+		/* NOLINTNEXTLINE(clang-analyzer-core.NullDereference): `i` is never negative */
 		one = timeline->tracked[i];
 		if (one->type == type && strcmp(one->name, name) == 0)
 			return one;
