@@ -120,7 +120,7 @@ tells() { # the events on standard input
 	touch b/ahead
 	run -1 relevo log
 	[[ $output == *"the clock of 'b' is at least 3"*" s ahead"* && $output == *"the log of 'c' is missing: "*"cannot read"* ]]
-	for argument in nothing --since=12 --since={tomorrow,soon,7y,7Z,1.5h,1d2x,+1h,'yesterday 7h','2025-01-31 22:00 -1 hour'}; do
+	for argument in nothing --since=12 --since={tomorrow,soon,7y,7Z,3M,1d2M,1.5h,1d2x,+1h,'yesterday 7h','2025-01-31 22:00 -1 hour'}; do
 		run -2 relevo log "$argument"
 		[ ${#lines[@]} = 1 ]
 	done

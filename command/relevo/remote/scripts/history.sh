@@ -57,7 +57,9 @@ relevo_print_history() (
 
 # TEXT: prints its time in seconds since 1970. date would take a bare number for an hour. It would take
 # a single letter, as in "yesterday 7h", for a time zone, and also the number in "22:00 -1 hour".
+# For journalctl, 3M is three months.
 relevo_parse_time() (
+	! printf %s "$1" | grep -qE '[0-9] *M($|[^[:alpha:]])' || exit
 	text=$(printf %s "$1" | tr '[:upper:]' '[:lower:]')
 	unit='(s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|d|days?|w|weeks?)'
 	zone='(^|[^a-z.])([a-su-y]($|[^a-z.])|t($|[^a-z0-9]))|:[0-9]+ *[-+] *[0-9]{1,2} *[a-z]'
