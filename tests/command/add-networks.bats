@@ -67,6 +67,16 @@ on_switch() { # BRIDGE TAG
 	on_bridge br0
 }
 
+@test "an address gets neither a bridge without uplink in another network, nor a guess beside a plain interface" {
+	use_xen
+	refused "there is no bridge that suits 'web'" add web --image=system.qcow2 --address=203.0.113.5/24
+	add_link eno1 198.51.100.1/24 veth peer name switch
+	ip link set switch master br0
+	new_vm web --address=203.0.113.5/24
+	on_bridge br0
+	refused "--bridge=NAME chooses one" add web --image=system.qcow2 --address=198.51.100.5/24
+}
+
 @test "what is no bridge is refused before a disk is copied" {
 	add_link eno1 "" veth peer name switch
 	old_vm "<source bridge='eno1'/>"

@@ -11,7 +11,7 @@
 #define VLAN_MAX 4094
 
 /* The kinds of bridge that relevo_bridge_facts prints, from the best choice for a VM. */
-static const char *const suitable_kinds[] = { "linux openvswitch", "unused", "private" };
+static const char *const suitable_kinds[] = { "linux openvswitch internal", "unused", "private" };
 
 /* The kind of a host's bridge, or "" if it has no such bridge. */
 static const char *find_kind(const struct guest *guest, int host, const char *name)
@@ -100,7 +100,9 @@ const char *bridges_name_network(const xmlNode *nic)
 	return name;
 }
 
-struct words bridges_find_address(const struct guest *guest, const struct prefix *address)
+/* The networks of the address that are on a bridge, or else the other interfaces that are in it. */
+static struct words find_address(
+	const struct guest *guest, const struct prefix *address, bool is_bridged)
 {
 	struct words networks = { 0 };
 
@@ -113,24 +115,36 @@ struct words bridges_find_address(const struct guest *guest, const struct prefix
 
 			if (line->count == 2 && prefix_parse(line->word[1], &subnet) == 0 &&
 				subnet.length > 0 && prefix_contains(&subnet, address) &&
-				has_network(guest, line->word[0]))
+				has_network(guest, line->word[0]) == is_bridged)
 				words_add_once(&networks, line->word[0]);
 		}
 	}
 	return networks;
 }
 
+struct words bridges_find_address(const struct guest *guest, const struct prefix *address)
+{
+	return find_address(guest, address, true);
+}
+
 const char *bridges_choose(
 	const struct guest *guest, const struct prefix *address, const char *usual)
 {
 	struct words found = bridges_find_address(guest, address);
-	/* Nobody could reach a foreign address behind a host's NAT. */
-	size_t kinds = ARRAY_SIZE(suitable_kinds) - (address->family != 0);
+	const struct words internal = list_common(guest, "internal");
+	/* Nobody could reach a foreign address behind a host's NAT, or on a bridge without uplink.
+	 */
+	bool is_foreign = address->family && !found.count;
+	size_t kinds = ARRAY_SIZE(suitable_kinds) - is_foreign;
 
-	if (*usual && (!found.count || words_contain(&found, usual)))
+	if (*usual && (found.count ? words_contain(&found, usual)
+				   : !(is_foreign && words_contain(&internal, usual))))
 		return usual;
+	if (find_address(guest, address, false).count)
+		kinds = 0;
 	for (size_t i = 0; i < kinds && !found.count; i++)
-		found = list_common(guest, suitable_kinds[i]);
+		found = list_common(
+			guest, is_foreign && !i ? "linux openvswitch" : suitable_kinds[i]);
 	if (found.count == 1)
 		return found.word[0];
 	if (found.count)

@@ -22,7 +22,7 @@ struct words bridges_find_address(const struct guest *guest, const struct prefix
 
 /*
  * The network of `address`, or else `usual` unless that is "", or else the only bridge that suits
- * VMs. Reports why it returns NULL.
+ * VMs, unless the address belongs to an interface without a bridge. Reports why it returns NULL.
  */
 const char *bridges_choose(
 	const struct guest *guest, const struct prefix *address, const char *usual);

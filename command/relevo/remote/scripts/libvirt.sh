@@ -91,14 +91,22 @@ relevo_check_security_model() (
 )
 
 # Prints a line "NAME KIND" for each bridge. A Linux bridge is "private" if libvirt or a container engine has made it for
-# this host's own guests, and "unused" without a port and an address.
+# this host's own guests, "internal" with an address but no port except those of guests, and "unused" with neither a
+# port nor an address.
 relevo_list_bridges() (
 	for path in /sys/class/net/*/bridge; do
 		[ -d "$path" ] || continue
 		name=${path#/sys/class/net/} && name=${name%/bridge}
 		case $name in
 		virbr* | docker* | lx[cd]br* | incusbr* | podman* | cni*) kind=private ;;
-		*) [ -n "$(ls "/sys/class/net/$name/brif"; ip -o address show dev "$name" scope global)" ] && kind=linux || kind=unused ;;
+		*)
+			kind=unused
+			[ -z "$(ls "${path%/*}/brif")" ] || kind=linux
+			[ -z "$(ip -o address show dev "$name" scope global)" ] || kind=internal
+			for port in "${path%/*}"/brif/*; do
+				case ${port##*/} in '*' | vif[0-9]*) ;; *) [ -e "/sys/class/net/${port##*/}/tun_flags" ] || kind=linux ;; esac
+			done
+			;;
 		esac
 		printf '%s %s\n' "$name" "$kind"
 	done 2>/dev/null
