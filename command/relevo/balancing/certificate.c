@@ -7,6 +7,8 @@
 #include "base/value.h"
 #include "cli/common.h"
 
+#include <sys/mman.h>
+
 #define CERTIFICATE_MAX (256 << 10) /* bytes */
 #define OPENSSL_MS      60000
 #define CLOCK_SLACK     3600 /* s; a certificate may have just been issued */
@@ -46,14 +48,15 @@ static const char *find_field(const char *text, const char *key, const char *end
 static struct certificate read_block(const char *text)
 {
 	const char *output = run_openssl(
-		"x509 -noout -dates -subject -issuer -nameopt RFC2253 -ext subjectAltName -pubkey",
-		text);
-	const struct words *names = words_split_list(find_field(output, "\n    ", "\n"));
+		"x509 -noout -dates -subject -issuer -nameopt RFC2253 -pubkey -text", text);
+	const struct words *names = words_split_list(
+		find_field(find_field(output, "Subject Alternative Name:", ""), "\n", "\n"));
 	struct certificate one = {
 		.text = text,
 		.subject = find_field(output, "\nsubject=", "\n"),
 		.issuer = find_field(output, "\nissuer=", "\n"),
 		.public_key = find_field(output, "BEGIN PUBLIC KEY-----", "-"),
+		.algorithm = find_field(output, "Public Key Algorithm: ", "\n"),
 		.dates = certificate_parse_dates(output),
 	};
 
@@ -153,32 +156,47 @@ static enum exit_code check_dates(const struct certificate_dates *dates, const c
 	return EXIT_OK;
 }
 
-/* A single key gets all certificates of the files, and HAProxy judges it if none of them fits. */
+/* A single key also gets the certificates that are neither its own nor in the chain. */
+static enum exit_code add_leaf(struct pem *pem, const struct certificate *leaf, const char *key,
+	const char *paths, struct certificates *list)
+{
+	const struct certificate *all = pem->certificates.each;
+	struct certificate one = add_chain(pem, *leaf);
+	struct words blocks = { 0 };
+
+	for (int i = 0; i < one.chain.count; i++)
+		words_add(&blocks, one.chain.word[i]);
+	for (int i = 0; i < pem->certificates.count && pem->keys.count == 1; i++)
+		if (!*one.public_key || strcmp(all[i].public_key, one.public_key) != 0)
+			words_add_once(&blocks, all[i].text);
+	one.text =
+		arena_printf("%s%s%s", words_join(&blocks, ""), words_join(&pem->others, ""), key);
+	arena_append(list->each, list->count, one);
+	return check_dates(&one.dates, paths);
+}
+
+/* Several certificates may share a key. HAProxy judges a single key if none of them fits. */
 static enum exit_code add_key(
 	struct pem *pem, const char *key, const char *paths, struct certificates *list)
 {
 	const char *public_key =
 		find_field(run_openssl("pkey -pubout", key), "BEGIN PUBLIC KEY-----", "-");
-	const struct certificate *all = pem->certificates.each, *own = NULL;
-	struct certificate one;
-	struct words blocks = { 0 };
+	const struct certificate *all = pem->certificates.each;
+	bool fits = false;
 
-	for (int i = 0; i < pem->certificates.count && !own && *public_key; i++)
-		if (strcmp(all[i].public_key, public_key) == 0)
-			own = &all[i];
-	if (!own && pem->keys.count > 1)
+	for (int i = 0; i < pem->certificates.count && *public_key; i++) {
+		if (strcmp(all[i].public_key, public_key) != 0)
+			continue;
+		fits = true;
+		if (!words_contain(&pem->used, all[i].text) &&
+			add_leaf(pem, &all[i], key, paths, list) != EXIT_OK)
+			return EXIT_REFUSED;
+	}
+	if (!fits && pem->keys.count > 1)
 		return cli_error(0,
 			"give each key with its certificate, and check that openssl runs",
 			"'%s' has a key that fits none of its certificates", paths);
-	one = add_chain(pem, own ? *own : all[0]);
-	for (int i = 0; i < one.chain.count; i++)
-		words_add(&blocks, one.chain.word[i]);
-	for (int i = 0; i < pem->certificates.count && pem->keys.count == 1; i++)
-		words_add_once(&blocks, all[i].text);
-	one.text =
-		arena_printf("%s%s%s", words_join(&blocks, ""), words_join(&pem->others, ""), key);
-	arena_append(list->each, list->count, one);
-	return check_dates(&one.dates, paths);
+	return fits ? EXIT_OK : add_leaf(pem, all, key, paths, list);
 }
 
 enum exit_code certificates_read_files(const char *paths, struct certificates *list)
@@ -221,11 +239,40 @@ bool certificate_covers(const struct certificate *certificate, const char *name)
 	return false;
 }
 
-/* Any link will do, because the last one may be a cross-signature by a CA that has retired. */
+/* openssl takes only the server's certificate from its standard input, and the CAs from a file. */
+static const char *pass_file(int fd, const char *option, const struct words *texts)
+{
+	dprintf(fd, "%s", words_join(texts, ""));
+	return arena_printf("%s /proc/%d/fd/%d", option, getpid(), fd);
+}
+
+static bool verify(const struct certificate *one, const char *options)
+{
+	auto_close int fd = memfd_create("chain", MFD_CLOEXEC);
+	long long now = time(NULL), begins = one->dates.begins;
+
+	return *run_openssl(arena_printf("verify -attime %lld %s %s", begins > now ? begins : now,
+				    pass_file(fd, "-untrusted", &one->chain), options),
+		one->chain.word[0]);
+}
+
 bool certificate_is_trusted(const struct certificate *certificate)
 {
-	for (int i = certificate->chain.count - 1; i >= 0; i--)
-		if (*run_openssl("verify -no_check_time", certificate->chain.word[i]))
-			return true;
-	return false;
+	return verify(certificate, "");
+}
+
+const char *certificate_find_anchor(const struct certificate *certificate)
+{
+	return certificate->issuers.word[certificate->issuers.count - 1];
+}
+
+bool certificate_is_intact(const struct certificate *certificate)
+{
+	auto_close int fd = memfd_create("top", MFD_CLOEXEC);
+	struct words top = { 0 };
+
+	for (int i = 1; i < certificate->chain.count; i++)
+		if (strcmp(certificate->issuers.word[i], certificate_find_anchor(certificate)) == 0)
+			words_add(&top, certificate->chain.word[i]);
+	return !top.count || verify(certificate, pass_file(fd, "-partial_chain -trusted", &top));
 }

@@ -9,7 +9,7 @@
 /* What openssl cannot read is empty. */
 struct certificate {
 	const char *text; /* PEM */
-	const char *subject, *issuer, *public_key;
+	const char *subject, *issuer, *public_key, *algorithm;
 	struct words names; /* DNS names and addresses, or else the common name */
 	struct certificate_dates dates;
 	struct words chain, issuers; /* each PEM certificate from the server's up, and its issuer */
@@ -20,7 +20,8 @@ struct certificates {
 	int count;
 };
 
-/* Appends a certificate for each key in the files "a,b", in any order. Reports what is wrong. */
+/* Appends a certificate for each one that has its key in the files "a,b", in any order. Reports
+ * what is wrong. */
 enum exit_code certificates_read_files(const char *paths, struct certificates *list);
 
 /* Reads a text that HAProxy has accepted. */
@@ -29,7 +30,13 @@ struct certificate certificate_parse(const char *text);
 /* True if it has this name, or a wildcard that matches it. */
 bool certificate_covers(const struct certificate *certificate, const char *name);
 
-/* True if the chain leads to a CA that this host trusts, whatever the dates are. */
+/* True if the chain is valid now, and leads to a CA that this host trusts. */
 bool certificate_is_trusted(const struct certificate *certificate);
+
+/* The CA at which the chain ends. */
+const char *certificate_find_anchor(const struct certificate *certificate);
+
+/* True if the chain is valid now for a client that trusts that CA. */
+bool certificate_is_intact(const struct certificate *certificate);
 
 #endif

@@ -6,7 +6,7 @@
 
 #define CERTIFICATES_MAX 32
 #define NAMES_SHOWN      8
-#define DELIBERATE       "if you mean it, write certificate=-%s before the new certificate"
+#define DELIBERATE       "if you mean it, also write certificate=-%s"
 
 #define add_note(service, ...) words_add(&(service)->notes, arena_printf(__VA_ARGS__))
 
@@ -22,8 +22,11 @@ enum exit_code service_set_certificate(struct service *service, const char *valu
 		return EXIT_OK;
 	}
 	service->settings.value[SERVICE_TLS] = "yes";
-	if (has_sign && *value == '-') {
-		words_add(&changes->removed, value + 1);
+	if (has_sign && *value == '-' && value[1 + strspn(value + 1, ", \t\n")]) {
+		const struct words *names = words_split_list(value + 1);
+
+		for (int i = 0; i < names->count; i++)
+			words_add(&changes->removed, names->word[i]);
 		return EXIT_OK;
 	}
 	return certificates_read_files(
@@ -49,82 +52,116 @@ static const char *first_name(const struct certificate *certificate)
 	return certificate->names.count ? certificate->names.word[0] : "";
 }
 
-/* The CA at which the chain ends. */
-static const char *find_anchor(const struct certificate *certificate)
-{
-	return certificate->issuers.word[certificate->issuers.count - 1];
-}
-
 static bool is_self_signed(const struct certificate *certificate)
 {
 	return strcmp(certificate->subject, certificate->issuer) == 0;
 }
 
-static enum exit_code remove_named(const char *name, struct certificates *list, bool is_repeated)
+static int count_names(const struct certificate *certificate, const struct words *names)
 {
-	int kept = 0, count = list->count;
+	int count = 0;
 
-	for (int i = 0; i < count; i++)
-		if (!words_contain(&list->each[i].names, name))
-			list->each[kept++] = list->each[i];
-	list->count = kept;
-	if (kept == count && !is_repeated)
-		return cli_error(
-			0, "certificate=- removes all", "no certificate has the name '%s'", name);
-	return EXIT_OK;
+	for (int i = 0; i < certificate->names.count; i++)
+		count += words_contain(names, certificate->names.word[i]);
+	return count;
 }
 
-/* 0 without a common name. An RSA and an ECDSA certificate may have the same names. */
-static int rate_likeness(
-	const struct certificate *old, const struct certificate *new, bool is_added)
+static enum exit_code check_known(const char *name, const struct certificates *list)
 {
-	bool has_same_algorithm = strlen(old->public_key) == strlen(new->public_key);
-	int same = 0, covered = 0;
+	for (int i = 0; i < list->count; i++)
+		if (words_contain(&list->each[i].names, name))
+			return EXIT_OK;
+	return cli_error(0, "certificate=- removes all", "no certificate has the name '%s'", name);
+}
 
-	for (int i = 0; i < old->names.count; i++) {
-		same += words_contain(&new->names, old->names.word[i]);
-		covered += certificate_covers(new, old->names.word[i]);
-	}
-	if (has_same_algorithm && same == old->names.count && same == new->names.count)
-		return INT_MAX;
-	return is_added || !covered ? 0 : 2 * (same + covered) + has_same_algorithm;
+/* For how many names HAProxy would use only one of the two. It offers RSA and ECDSA together. */
+static int count_rival_names(const struct certificate *one, const struct certificate *other)
+{
+	return strcmp(one->algorithm, other->algorithm) ? 0 : count_names(one, &other->names);
+}
+
+static bool supersedes(const struct certificate *new, const struct certificate *old)
+{
+	return old->names.count && count_rival_names(old, new) == old->names.count;
+}
+
+/* The names of `old` that `new` would serve, except those that the user gives up. */
+static struct words list_inherited(
+	const struct certificate *old, const struct certificate *new, const struct words *removed)
+{
+	struct words names = { 0 };
+
+	for (int i = 0; i < old->names.count; i++)
+		if (certificate_covers(new, old->names.word[i]) &&
+			!words_contain(removed, old->names.word[i]))
+			words_add(&names, old->names.word[i]);
+	return names;
+}
+
+/* 0 if `new` cannot take the place of `old`. Each rank outweighs all below it. */
+static int rate_likeness(const struct certificate *old, const struct certificate *new,
+	const struct words *removed, bool is_added)
+{
+	int same = count_names(old, &new->names);
+	bool is_removed = count_names(old, removed);
+
+	if (supersedes(new, old))
+		return (3 << 16) + same;
+	if (is_added && !is_removed)
+		return 0;
+	if (same)
+		return (count_rival_names(old, new) ? 2 << 16 : 1 << 16) + same;
+	if (list_inherited(old, new, removed).count)
+		return 2 + (strcmp(old->algorithm, new->algorithm) == 0);
+	return is_removed;
 }
 
 /* A private CA is known only by the issuer at which the previous chain ended. */
-static enum exit_code check_chain(const struct certificate *old, const struct certificate *new)
+static enum exit_code check_chain(
+	const struct certificate *old, const struct certificate *new, const struct words *removed)
 {
-	const char *anchor = find_anchor(old);
+	const struct words names = list_inherited(old, new, removed);
+	const char *anchor = certificate_find_anchor(old), *end = certificate_find_anchor(new);
+	const char *why = arena_printf("ends at '%s', and no longer leads to '%s'", end, anchor);
 
-	if (!*new->issuer || certificate_is_trusted(new) ||
-		(!certificate_is_trusted(old) &&
-			(is_self_signed(old) || words_contain(&new->issuers, anchor))))
+	if (!names.count || certificate_is_trusted(new))
+		return EXIT_OK;
+	if (!certificate_is_intact(new))
+		why = "has a certificate that is expired, or did not sign the one below it";
+	else if (!certificate_is_trusted(old) &&
+		 (is_self_signed(old) || words_contain(&new->issuers, anchor)))
 		return EXIT_OK;
 	return cli_error(0,
-		arena_printf("give fullchain.pem from the same CA; " DELIBERATE, first_name(old)),
-		"clients would refuse the certificate for '%s': its chain ends at '%s', and no longer leads to '%s'",
-		first_name(new), find_anchor(new), anchor);
+		arena_printf("give fullchain.pem from the same CA; " DELIBERATE,
+			words_join(&names, ",")),
+		"clients would refuse the certificate for '%s': its chain %s", first_name(new),
+		why);
 }
 
 /*
- * Puts each certificate in the place of the most similar one of `old`, or else at the end. One that
- * `must_renew` is not put at the end.
+ * Puts each certificate in the place of the most similar one of `old`, or else at the end. A single
+ * renewal is not put at the end.
  */
-static enum exit_code install(const struct certificates *given, bool is_added, bool must_renew,
+static enum exit_code install(const struct certificate_changes *changes, bool is_added,
 	const struct certificates *old, struct certificates *list)
 {
-	for (const struct certificate *new = given->each; new &&new < given->each + given->count;
-		new ++) {
+	const struct certificates *given = is_added ? &changes->added : &changes->renewed;
+	bool must_renew = !is_added && given->count == 1 && !changes->removed.count;
+
+	for (int k = 0; k < given->count; k++) {
+		const struct certificate *new = &given->each[k];
 		int place = must_renew && old->count == 1 ? 0 : -1, best = 0;
 
 		for (int i = 0; i < old->count; i++) {
-			int likeness = rate_likeness(&old->each[i], new, is_added);
+			int likeness =
+				rate_likeness(&old->each[i], new, &changes->removed, is_added);
 
 			if (list->each[i].text == old->each[i].text && likeness > best) {
 				best = likeness;
 				place = i;
 			}
 		}
-		if (best && check_chain(&old->each[place], new) != EXIT_OK)
+		if (best && check_chain(&old->each[place], new, &changes->removed) != EXIT_OK)
 			return EXIT_REFUSED;
 		if (place < 0 && must_renew && old->count)
 			return cli_error(0, "certificate=+FILES adds it",
@@ -138,6 +175,42 @@ static enum exit_code install(const struct certificates *given, bool is_added, b
 	return EXIT_OK;
 }
 
+static bool is_old(int place, const struct certificates *old, const struct certificates *list)
+{
+	return place < old->count && list->each[place].text == old->each[place].text;
+}
+
+/*
+ * Leaves out the old certificates that are removed or superseded. HAProxy serves a name by the
+ * first certificate that has it, so an old one must not hide a further name of a new one.
+ */
+static enum exit_code select_served(const struct words *removed, const struct certificates *old,
+	const struct certificates *list, struct certificates *ret)
+{
+	for (int i = 0; i < list->count; i++) {
+		const struct certificate *one = &list->each[i];
+		bool stays = is_old(i, old, list), goes = stays && count_names(one, removed);
+
+		for (int j = 0; j < list->count && stays; j++)
+			goes |= !is_old(j, old, list) && supersedes(&list->each[j], one);
+		for (int j = i + 1; j < list->count && !goes; j++) {
+			const struct certificate *new = &list->each[j];
+			int before = j < old->count ? count_rival_names(&old->each[j], one) : 0;
+
+			if (!is_old(j, old, list) && strcmp(one->text, new->text) != 0 &&
+				(stays ? count_rival_names(new, one) > before
+				       : supersedes(one, new)))
+				return cli_error(0, "renew that one too, or leave one of them out",
+					"the certificate for %s would hide names of the new one for %s",
+					words_summarize(&one->names, NAMES_SHOWN),
+					words_summarize(&new->names, NAMES_SHOWN));
+		}
+		if (!goes)
+			arena_append(ret->each, ret->count, *one);
+	}
+	return EXIT_OK;
+}
+
 /* A self-signed certificate is often a placeholder. Without openssl, no names are known. */
 static enum exit_code check_names(
 	struct service *service, const struct certificate *old, const struct certificates *list)
@@ -145,7 +218,8 @@ static enum exit_code check_names(
 	struct words lost = { 0 };
 
 	for (int i = 0; i < old->names.count; i++) {
-		bool is_kept = false;
+		bool is_kept =
+			words_contain(&service->certificate_changes.removed, old->names.word[i]);
 
 		for (int j = 0; j < list->count; j++)
 			is_kept |= certificate_covers(&list->each[j], old->names.word[i]);
@@ -154,8 +228,8 @@ static enum exit_code check_names(
 	}
 	if (lost.count && !is_self_signed(old))
 		return cli_error(0,
-			arena_printf(
-				"certificate=+FILES adds a certificate; " DELIBERATE, lost.word[0]),
+			arena_printf("certificate=+FILES adds a certificate; " DELIBERATE,
+				words_join(&lost, ",")),
 			"'%s' would have no certificate for %s", service->name,
 			words_summarize(&lost, NAMES_SHOWN));
 	if (lost.count)
@@ -178,11 +252,11 @@ static void describe_certificate(
 		words_summarize(&one->names, NAMES_SHOWN), one->issuer,
 		certificate_format_day(one->dates.ends));
 	for (int i = 0; i < old->count; i++)
-		is_known |= words_contain(&one->issuers, find_anchor(&old->each[i]));
-	if (!is_known && !certificate_is_trusted(one))
+		is_known |= words_contain(&one->issuers, certificate_find_anchor(&old->each[i]));
+	if (!(is_known && certificate_is_intact(one)) && !certificate_is_trusted(one))
 		add_note(service,
-			"warning: its chain ends at '%s', which this host does not trust (for a public CA, give fullchain.pem)",
-			find_anchor(one));
+			"warning: its chain ends at '%s', and this host does not accept it (for a public CA, give fullchain.pem)",
+			certificate_find_anchor(one));
 }
 
 static void conclude(struct service *service, const struct certificates *list,
@@ -209,22 +283,22 @@ enum exit_code service_change_certificates(struct service *service, const char *
 	const struct words texts = service_split_certificates(keeps ? present : NULL);
 	bool is_repeated = !service_is_settled(&service->present) ||
 			   service_is_interrupted(service->cluster->document, service->name);
-	struct certificates old = { 0 }, list = { 0 };
+	struct certificates old = { 0 }, placed = { 0 }, list = { 0 };
 	enum exit_code code = EXIT_OK;
 
 	if (!changes->renewed.count && !changes->added.count && !changes->removed.count)
 		return EXIT_OK;
 	for (int i = 0; i < texts.count; i++)
 		arena_append(old.each, old.count, certificate_parse(texts.word[i]));
-	for (int i = 0; i < changes->removed.count && code == EXIT_OK; i++)
-		code = remove_named(changes->removed.word[i], &old, is_repeated && keeps);
+	for (int i = 0; i < changes->removed.count && !(is_repeated && keeps); i++)
+		if (check_known(changes->removed.word[i], &old) != EXIT_OK)
+			return EXIT_REFUSED;
 	for (int i = 0; i < old.count; i++)
-		arena_append(list.each, list.count, old.each[i]);
-	if (code == EXIT_OK)
-		code = install(&changes->renewed, false,
-			changes->renewed.count == 1 && !changes->removed.count, &old, &list);
-	if (code == EXIT_OK)
-		code = install(&changes->added, true, false, &old, &list);
+		arena_append(placed.each, placed.count, old.each[i]);
+	if (install(changes, false, &old, &placed) != EXIT_OK ||
+		install(changes, true, &old, &placed) != EXIT_OK ||
+		select_served(&changes->removed, &old, &placed, &list) != EXIT_OK)
+		return EXIT_REFUSED;
 	for (int i = 0; i < old.count && code == EXIT_OK; i++)
 		code = check_names(service, &old.each[i], &list);
 	if (code == EXIT_OK && (!list.count || list.count > CERTIFICATES_MAX))

@@ -8,7 +8,7 @@
 
 #include "balancing/service_context.h"
 
-/* Takes the value of certificate=, which is FILES, +FILES, -NAME or "-". */
+/* Takes the value of certificate=, which is FILES, +FILES, -NAMES or "-". */
 enum exit_code service_set_certificate(struct service *service, const char *value);
 
 /*
