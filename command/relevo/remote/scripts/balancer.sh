@@ -96,6 +96,19 @@ relevo_remove_certificates() (
 	rmdir "${1%.pem}.certs" 2>/dev/null || :
 )
 
+# CERTIFICATE: the same, unless other hosts may have these very files, by their mounts or this host's exports.
+relevo_remove_own_certificates() (
+	kept=
+	for file in "$1" "${1%.pem}.certs"; do
+		[ -e "$file" ] || continue
+		if [ "$(relevo_classify_type "$(stat -f -c %T "$file")")" != local ] || grep -qs ^/ /var/lib/nfs/etab; then
+			echo "warning: the keys in $file stay on $(uname -n), because other hosts may share them (if they do not, delete them)"
+			kept=yes
+		fi
+	done
+	[ -n "$kept" ] || relevo_remove_certificates "$1"
+)
+
 # COMMAND...: runs it with the variables that the agent gives to HAProxy.
 relevo_with_haproxy_variables() (
 	for file in /etc/default/haproxy /etc/sysconfig/haproxy; do
