@@ -62,7 +62,7 @@ FILE=/etc/relevo/www.cfg
 	with_hosts 2 web1
 	echo '192.0.2.151 web1' >>/etc/hosts
 	relevo serve "${WWW[@]}" --yes
-	grep -x '.server web1 web1:80 init-addr libc,192.0.2.151' $FILE
+	grep -x '.server web1 web1:80 init-addr libc,192.0.2.151 tcp-ut 30s' $FILE
 	grep -v web1 /etc/hosts >hosts
 	cat hosts >/etc/hosts
 	run -0 relevo serve www
@@ -333,6 +333,35 @@ is_rolled_back() { # REASON VERB ARGUMENT...
 	is_rolled_back 'HTTP code 403' serve www
 	[ "$(ask 9001)" = '9001-mine 9001-mine 9001-mine 9001-mine' ]
 	changes_nothing 'would reach the backends of another port' change www port=+9003
+	changes_nothing 'another port' serve db --address=192.0.2.101/24 --tcp --port=3306,3307 --to=192.0.2.7:6446,192.0.2.8:6447
+}
+
+# bats test_tags=night
+@test "the user's rules come before the choice by port" {
+	with_hosts 2
+	relevo serve www --address=192.0.2.100/24 --hosts=kvm-01 --port=9001,9002 --to=127.0.0.7:9001,127.0.0.7:9002 --yes
+	start_balancer
+	sed -i 's/^# relevo end frontend/&\n\tacl all path \/\n\tuse_backend mine if all\nbackend mine\n\tserver s 127.0.0.7:9001/' $FILE
+	relevo serve www --yes
+	[ "$(ask 9002)" = '9001 9001 9001 9001' ]
+}
+
+# bats test_tags=night
+@test "an HTTP check cuts no connection, and those to a dead backend end although HAProxy was reloaded" {
+	with_hosts 2
+	relevo serve www --address=192.0.2.100/24 --hosts=kvm-01 --tcp --to=127.0.0.7:9001 --check=/ --yes
+	run -1 grep shutdown-sessions $FILE
+	start_balancer
+	exec 5<>/dev/tcp/192.0.2.100/9001 6<>/dev/tcp/192.0.2.100/9001
+	relevo change www check=- --yes 5>&- 6>&-
+	nft 'add table ip dead; add chain ip dead in { type filter hook input priority 0; }
+		add rule ip dead in ip daddr 127.0.0.7 drop; add rule ip dead in ip saddr 127.0.0.7 drop'
+	echo request >&5
+	run timeout 40 cat <&5
+	local busy=$status
+	run timeout 10 cat <&6
+	nft delete table ip dead
+	[[ $busy != 124 && $status != 124 ]]
 }
 
 # bats test_tags=night
@@ -379,13 +408,22 @@ is_rolled_back() { # REASON VERB ARGUMENT...
 	run plan leave kvm-03
 	umount -l /usr/libexec/relevo/votes
 	rm /etc/corosync/corosync.conf
-	[ "$(awk '/^# on / { host = $3 } /^relevo_remove_certificates / { print host, $2 }' plan)" = 'kvm-03 /etc/relevo/www.pem' ]
+	[ "$(awk '/^# on / { host = $3 } /^relevo_remove_own_certificates / { print host, $2 }' plan)" = 'kvm-03 /etc/relevo/www.pem' ]
+	cat "$BATS_TEST_DIRNAME"/../../command/relevo/remote/scripts/{step,facts,balancer}.sh >library.sh
+	run -0 sh -ec '. ./library.sh; relevo_remove_own_certificates /etc/relevo/www.pem' # stat says NFS
+	has "$output" 'other hosts may share them'
+	[[ -e kvm-01/www.pem && -e kvm-01/www.certs/01.pem ]]
+	stand_in stat 'echo xfs'
+	sh -ec '. ./library.sh; relevo_remove_own_certificates /etc/relevo/www.pem'
+	[ "$(ls kvm-01/)" = www.cfg ]
 }
 
 # bats test_tags=night
 @test "ports that would be mixed are refused, unless an older release has stored them, and 256 backends fit" {
 	with_hosts 2
 	changes_nothing 'another port' serve www --address=192.0.2.100/24 --tcp --port=80,443 --to=192.0.2.7:8080,192.0.2.7:8443
+	run -0 relevo serve www --address=192.0.2.100/24 --port=80,9000 --to=192.0.2.7:8080,192.0.2.8:9000 --print
+	has "$output" 'warning: clients of port 80,9000 reach all backends'
 	relevo serve www --address=192.0.2.100/24 --tcp --port=25,143 --to=192.0.2.7:25,192.0.2.7:143 --yes
 	changes_nothing 'another port' change www to=-192.0.2.7:143
 	changes_nothing 'another port' change www port=-143
@@ -400,7 +438,8 @@ issue() { # FILE ISSUER [NAME...]: without names, a CA
 	local names=${*:3} options=()
 	[ -z "$2" ] || options+=(-CA "$2.crt" -CAkey "$2.key")
 	[ -z "$names" ] || options+=(-addext basicConstraints=CA:FALSE -addext "subjectAltName=DNS:${names// /,DNS:}")
-	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days "${DAYS-90}" -subj "/CN=$1" \
+	# shellcheck disable=SC2086 # several options
+	openssl req -x509 ${KEY--newkey ec -pkeyopt ec_paramgen_curve:prime256v1} -nodes -days "${DAYS-90}" -subj "/CN=${1%-again}" \
 		-keyout "$1.key" -out "$1.crt" "${options[@]}" 2>/dev/null
 	cat "$1.crt" ${2:+"$2.crt"} "$1.key" >"$1.pem"
 }
@@ -426,6 +465,8 @@ subject_for() { # NAME
 	changes_nothing 'no certificate for example.org' change www certificate=short.pem
 	changes_nothing "ends at 'CN=middle'" change www certificate=www.crt,www.key
 	changes_nothing "ends at 'CN=staging'" change www certificate=test.pem
+	issue middle-again root
+	changes_nothing 'did not sign' change www certificate=www.crt,middle-again.crt,www.key
 	relevo change www certificate=+shop.pem --yes
 	start_balancer
 	run -0 relevo change www certificate=shop2.pem --yes
@@ -451,9 +492,10 @@ subject_for() { # NAME
 	relevo change www hosts=- --yes
 	diff -r kvm-0[12]/
 	[ "$(/usr/bin/stat -c %a kvm-02/www.certs/01.pem)" = 600 ]
-	BROKEN=www-ip2 is_rolled_back '' change www certificate=-www.example.org address=+192.0.2.101/24
+	BROKEN=www-ip2 is_rolled_back '' change www certificate=-www.example.org,example.org address=+192.0.2.101/24
+	changes_nothing 'no certificate for www.example.org' change www certificate=-example.org
 	relevo change www certificate=-example.org certificate=short.pem --yes
-	[ "$(sed 1d kvm-02/www.pem kvm-02/www.certs/01.pem | grep -v '^#')" = "$(cat shop.pem short.pem)" ]
+	[ "$(sed 1d kvm-02/www.pem kvm-02/www.certs/01.pem | grep -v '^#')" = "$(cat short.pem shop.pem)" ]
 	relevo change www certificate=-www.example.org --yes
 	changes_nothing 'would have 0 certificates' change www certificate=-shop.example.org
 	changes_nothing 'clients would refuse' change www certificate=any.pem
@@ -461,6 +503,44 @@ subject_for() { # NAME
 	relevo change www certificate=- certificate=www.pem,mail.pem --yes
 	relevo remove www --yes
 	[ -z "$(ls kvm-01/)$(ls kvm-02)" ]
+}
+
+has_certificates() { # NAME...: in this order
+	[ "$(for file in kvm-01/www.pem kvm-01/www.certs/*; do
+		[ ! -e "$file" ] || openssl x509 -noout -subject -nameopt RFC2253 -in "$file"
+	done | sed 's/.*=//' | xargs)" = "$*" ]
+}
+
+# bats test_tags=night
+@test "a renewal finds its place by key type and exact names, and is neither hidden nor given a broken chain" {
+	with_hosts 2
+	issue root ''
+	issue middle root
+	issue other ''
+	KEY='-newkey rsa:2048' issue rsa middle www.test
+	issue ec middle www.test
+	KEY='-newkey ec -pkeyopt ec_paramgen_curve:secp384r1' issue larger middle www.test
+	issue any middle '*.org.test'
+	issue three middle {a,b,c}.org.test
+	issue apex middle '*.org.test' org.test
+	issue more middle www.test shop.test
+	issue overlap middle c.org.test d.org.test
+	issue moved other www.test
+	KEY='-key ec.key' issue twin middle twin.test
+	export SSL_CERT_FILE=$PWD/root.crt
+	relevo serve "${WWW[@]}" --hosts=kvm-01 --certificate=rsa.pem,ec.pem,any.pem,three.pem,twin.crt --yes
+	has_certificates rsa ec twin any three
+	relevo change www certificate=larger.pem,apex.pem --yes
+	has_certificates rsa larger twin apex three
+	relevo change www certificate=+more.pem --yes
+	has_certificates rsa more twin apex three
+	changes_nothing 'would hide names' change www certificate=+overlap.pem
+	changes_nothing "ends at 'CN=middle'" change www certificate=-shop.test certificate=ec.crt,ec.key
+	openssl req -new -key middle.key -subj /CN=middle |
+		openssl x509 -req -CA root.crt -CAkey root.key -days -1 -extfile <(echo basicConstraints=CA:TRUE) -out expired.crt
+	changes_nothing 'is expired' change www certificate=more.crt,expired.crt,more.key
+	relevo change www certificate=-www.test,shop.test certificate=moved.pem --yes
+	has_certificates moved twin apex three
 }
 
 # bats test_tags=night

@@ -14,6 +14,10 @@
 	"# Add your own lines outside of relevo's blocks, on one host. Then run relevo serve with\n" \
 	"# the name of the service, which checks this file, copies it and reloads HAProxy.\n"
 
+#define SECTIONS                                                                                   \
+	"global defaults listen frontend backend peers resolvers userlist mailers program "        \
+	"cache ring http-errors fcgi-app log-forward crt-store traces acme"
+
 static const char *const block_names[SERVICE_BLOCKS] = { "global", "defaults", "frontend",
 	"backend", "servers" };
 
@@ -141,9 +145,16 @@ static const char *find_section(const char *text, const char *keywords)
 
 const char *service_additions_find_section(const struct service_additions *additions)
 {
-	return find_section(additions->text[BLOCK_SERVERS],
-		"global defaults listen frontend backend peers resolvers userlist mailers program "
-		"cache ring http-errors fcgi-app log-forward crt-store traces acme");
+	return find_section(additions->text[BLOCK_SERVERS], SECTIONS);
+}
+
+void service_additions_copy_rules(const struct service_additions *additions, struct words *rules)
+{
+	struct words lines = split_lines(additions->text[BLOCK_BACKEND]);
+
+	for (int i = 0; i < lines.count && !find_section(lines.word[i], SECTIONS); i++)
+		if (find_section(lines.word[i], "acl use_backend .if .elif .else .endif"))
+			words_add(rules, lines.word[i]);
 }
 
 const char *service_additions_find_defaults(const struct service_additions *additions)

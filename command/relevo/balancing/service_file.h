@@ -51,6 +51,9 @@ bool service_additions_are_empty(const struct service_additions *additions);
 /* A line that begins a section between the backend and its servers, and so takes them; or NULL. */
 const char *service_additions_find_section(const struct service_additions *additions);
 
+/* Appends the lines after the frontend's block by which the user chooses a backend. */
+void service_additions_copy_rules(const struct service_additions *additions, struct words *rules);
+
 /* A line that begins new defaults for the frontend or the backend, and so drops ours; or NULL. */
 const char *service_additions_find_defaults(const struct service_additions *additions);
 

@@ -26,11 +26,10 @@ static void write_global(struct words *lines)
 	add_line(lines, "\tmax-spread-checks 1ms");
 }
 
-/* Later releases close idle connections at a reload, and with them a request that is on its way. */
-static bool knows_idle_close(const struct service *service)
+static bool has_version(const struct service *service, const char *version)
 {
 	for (int i = 0; i < service->hosts.count; i++)
-		if (strverscmp(service->host[i].version, "2.4.11") < 0)
+		if (strverscmp(service->host[i].version, version) < 0)
 			return false;
 	return true;
 }
@@ -54,7 +53,8 @@ static void write_defaults(struct words *lines, const struct service *service)
 	add_line(lines, "\ttimeout tunnel 1h");
 	add_line(lines, "\ttimeout http-request 10s");
 	add_line(lines, "\ttimeout http-keep-alive 10s");
-	if (knows_idle_close(service))
+	/* Later releases close idle connections at a reload, and with them a request on its way. */
+	if (has_version(service, "2.4.11"))
 		add_line(lines, "\toption idle-close-on-response");
 }
 
@@ -72,7 +72,8 @@ static void write_peers(
 
 /* "transparent" binds an address that is on another host, so that HAProxy is ready when it moves.
  */
-static void write_frontend(struct words *lines, const struct service *service)
+static void write_frontend(struct words *lines, const struct service *service,
+	const struct service_additions *additions)
 {
 	const struct service_settings *settings = &service->settings;
 	const struct words *addresses = service_list(settings, SERVICE_ADDRESS);
@@ -94,6 +95,8 @@ static void write_frontend(struct words *lines, const struct service *service)
 		add_line(lines,
 			"\thttp-request set-header X-Forwarded-Proto http unless { ssl_fc }");
 	}
+	if (service_has_port_pools(settings)) /* the first rule that matches wins */
+		service_additions_copy_rules(additions, lines);
 	for (int i = 1; i < ports->count && service_has_port_pools(settings); i++)
 		add_line(lines, "\tuse_backend %s if { dst_port %s }",
 			service_pool(service->name, settings, ports->word[i]), ports->word[i]);
@@ -121,11 +124,20 @@ static void write_backend(struct words *lines, const struct service *service, co
 			service->name, strchr(pool, ':') ? arena_printf(".%s", port) : "");
 	add_line(lines,
 		"\tdefault-server check inter 2s fastinter 500ms downinter 1s fall 3 rise 2 init-addr libc,none");
-	add_line(lines, "\tdefault-server on-marked-down shutdown-sessions");
+	if (has_version(service, "2.3"))
+		add_line(lines, "\toption srvtcpka\n\tsrvtcpka-idle 10s\n\tsrvtcpka-intvl 5s");
+	if (!value[SERVICE_CHECK]) /* a backend may fail an HTTP check to finish its requests */
+		add_line(lines, "\tdefault-server on-marked-down shutdown-sessions");
 }
 
-static void write_servers(struct words *lines, const struct service *service, const char *port)
+/*
+ * A process from before a reload runs no checks, so the kernel must notice a dead host. HAProxy 2.6
+ * ignores tcp-ut in default-server, so the user's own value can only switch ours off there.
+ */
+static void write_servers(
+	struct words *lines, const struct service *service, const char *port, const char *additions)
 {
+	const char *limit = additions && strstr(additions, "tcp-ut") ? "" : " tcp-ut 30s";
 	bool has_pools = service_has_port_pools(&service->settings);
 
 	for (struct backend *server = service->backends.first; server; server = server->next) {
@@ -134,10 +146,10 @@ static void write_servers(struct words *lines, const struct service *service, co
 
 		if (has_pools && strcmp(server->port, port) != 0)
 			continue;
-		add_line(lines, "\tserver %s %s%s%s", server->name,
+		add_line(lines, "\tserver %s %s%s%s%s", server->name,
 			service_endpoint(server->host, server->port),
 			server->fallback ? arena_printf(FALLBACK "%s", server->fallback) : "",
-			is_sticky_by(service, "cookie") ? cookie : "");
+			is_sticky_by(service, "cookie") ? cookie : "", limit);
 	}
 }
 
@@ -151,7 +163,7 @@ static void write_other_pools(
 		write_backend(lines, service, ports->word[i]);
 		if (additions && *additions)
 			add_line(lines, "%.*s", (int)strlen(additions) - 1, additions);
-		write_servers(lines, service, ports->word[i]);
+		write_servers(lines, service, ports->word[i], additions);
 		words_add(lines, "");
 	}
 }
@@ -179,10 +191,10 @@ const char *service_haproxy_file(const struct service *service, const struct wor
 	write_defaults(&lines[BLOCK_DEFAULTS], service);
 	if (is_sticky_by(service, "source"))
 		write_peers(&lines[BLOCK_FRONTEND], service, peers);
-	write_frontend(&lines[BLOCK_FRONTEND], service);
+	write_frontend(&lines[BLOCK_FRONTEND], service, additions);
 	write_other_pools(&lines[BLOCK_BACKEND], service, additions->text[BLOCK_SERVERS]);
 	write_backend(&lines[BLOCK_BACKEND], service, port);
-	write_servers(&lines[BLOCK_SERVERS], service, port);
+	write_servers(&lines[BLOCK_SERVERS], service, port, additions->text[BLOCK_SERVERS]);
 	for (int i = 0; i < SERVICE_BLOCKS; i++)
 		blocks[i] = lines[i].count ? arena_printf("%s\n", words_join(&lines[i], "\n")) : "";
 	return service_file_format(service->name, blocks, additions);

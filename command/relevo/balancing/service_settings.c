@@ -335,17 +335,6 @@ const char *service_pool(
 	return arena_printf(SERVED_BACKEND ":%s", name, port);
 }
 
-/* Two ports of one host are more often two protocols than two instances of one server. */
-static bool repeats_host(const struct service_settings *settings)
-{
-	const struct words *targets = service_list(settings, SERVICE_TO);
-	struct words hosts = { 0 };
-
-	for (int i = 0; i < targets->count; i++)
-		words_add_once(&hosts, service_target(targets->word[i]).host);
-	return hosts.count < targets->count;
-}
-
 enum port_mix service_find_port_mix(
 	const struct service_settings *settings, const struct service_settings *old)
 {
@@ -353,12 +342,12 @@ enum port_mix service_find_port_mix(
 	int behind = list_backend_ports(settings).count, common = count_common_ports(settings);
 	bool is_tcp = settings->value[SERVICE_TCP];
 
-	if (service_has_port_pools(settings) || (!common && !repeats_host(settings)) ||
-		listening + behind <= 2)
+	if (service_has_port_pools(settings) || listening + behind <= 2)
 		return PORTS_APART;
-	if (common > 1 ||
-		(is_tcp && (service_has_port_pools(old) || (listening > 1 && behind > 1))))
+	if (common > 1 || (is_tcp && service_has_port_pools(old)))
 		return PORTS_MIXED;
+	if (listening > 1 && behind > 1)
+		return is_tcp ? PORTS_MIXED : PORTS_MAY_MIX;
 	return is_tcp && common ? PORTS_MAY_MIX : PORTS_APART;
 }
 
