@@ -347,10 +347,13 @@ is_rolled_back() { # REASON VERB ARGUMENT...
 }
 
 # bats test_tags=night
-@test "an HTTP check cuts no connection, and those to a dead backend end although HAProxy was reloaded" {
+@test "the check of a web server cuts no request, and connections to a dead backend end although HAProxy was reloaded" {
 	with_hosts 2
 	relevo serve www --address=192.0.2.100/24 --hosts=kvm-01 --tcp --to=127.0.0.7:9001 --check=/ --yes
+	grep shutdown-sessions $FILE
+	relevo change www tcp=no --yes
 	run -1 grep shutdown-sessions $FILE
+	relevo change www tcp=yes --yes
 	start_balancer
 	exec 5<>/dev/tcp/192.0.2.100/9001 6<>/dev/tcp/192.0.2.100/9001
 	relevo change www check=- --yes 5>&- 6>&-
@@ -503,6 +506,23 @@ subject_for() { # NAME
 	relevo change www certificate=- certificate=www.pem,mail.pem --yes
 	relevo remove www --yes
 	[ -z "$(ls kvm-01/)$(ls kvm-02)" ]
+}
+
+# bats test_tags=night
+@test "an added certificate cannot take a working name without its chain, and a hidden wildcard is named" {
+	with_hosts 2
+	issue root ''
+	issue middle root
+	issue any middle '*.org.test'
+	issue shop middle shop.org.test
+	issue wider middle '*.org.test' org.test
+	export SSL_CERT_FILE=$PWD/root.crt
+	relevo serve "${WWW[@]}" --hosts=kvm-01 --certificate=any.pem --yes
+	changes_nothing 'clients would refuse' change www certificate=+shop.crt,shop.key
+	relevo change www certificate=-shop.org.test certificate=+shop.crt,shop.key --print >/dev/null
+	relevo change www certificate=+shop.pem --yes
+	run -0 relevo change www certificate=wider.pem --yes
+	has "$output" 'shop.org.test keeps its own certificate'
 }
 
 has_certificates() { # NAME...: in this order

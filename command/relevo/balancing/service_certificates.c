@@ -66,10 +66,11 @@ static int count_names(const struct certificate *certificate, const struct words
 	return count;
 }
 
-static enum exit_code check_known(const char *name, const struct certificates *list)
+static enum exit_code check_known(const char *name, const struct certificates *list, bool is_adding)
 {
 	for (int i = 0; i < list->count; i++)
-		if (words_contain(&list->each[i].names, name))
+		if (words_contain(&list->each[i].names, name) ||
+			(is_adding && certificate_covers(&list->each[i], name)))
 			return EXIT_OK;
 	return cli_error(0, "certificate=- removes all", "no certificate has the name '%s'", name);
 }
@@ -116,28 +117,6 @@ static int rate_likeness(const struct certificate *old, const struct certificate
 	return is_removed;
 }
 
-/* A private CA is known only by the issuer at which the previous chain ended. */
-static enum exit_code check_chain(
-	const struct certificate *old, const struct certificate *new, const struct words *removed)
-{
-	const struct words names = list_inherited(old, new, removed);
-	const char *anchor = certificate_find_anchor(old), *end = certificate_find_anchor(new);
-	const char *why = arena_printf("ends at '%s', and no longer leads to '%s'", end, anchor);
-
-	if (!names.count || certificate_is_trusted(new))
-		return EXIT_OK;
-	if (!certificate_is_intact(new))
-		why = "has a certificate that is expired, or did not sign the one below it";
-	else if (!certificate_is_trusted(old) &&
-		 (is_self_signed(old) || words_contain(&new->issuers, anchor)))
-		return EXIT_OK;
-	return cli_error(0,
-		arena_printf("give fullchain.pem from the same CA; " DELIBERATE,
-			words_join(&names, ",")),
-		"clients would refuse the certificate for '%s': its chain %s", first_name(new),
-		why);
-}
-
 /*
  * Puts each certificate in the place of the most similar one of `old`, or else at the end. A single
  * renewal is not put at the end.
@@ -161,8 +140,6 @@ static enum exit_code install(const struct certificate_changes *changes, bool is
 				place = i;
 			}
 		}
-		if (best && check_chain(&old->each[place], new, &changes->removed) != EXIT_OK)
-			return EXIT_REFUSED;
 		if (place < 0 && must_renew && old->count)
 			return cli_error(0, "certificate=+FILES adds it",
 				"the certificate for '%s' renews none of the service's",
@@ -207,6 +184,70 @@ static enum exit_code select_served(const struct words *removed, const struct ce
 		}
 		if (!goes)
 			arena_append(ret->each, ret->count, *one);
+	}
+	return EXIT_OK;
+}
+
+static bool has_certificate(const struct certificates *list, const struct certificate *wanted)
+{
+	for (int i = 0; i < list->count; i++)
+		if (strcmp(list->each[i].text, wanted->text) == 0)
+			return true;
+	return false;
+}
+
+/* The names whose clients got `old`, and can now get `new`. An exact name beats a wildcard. */
+static struct words list_taken_over(const struct certificate *old, bool old_stays,
+	const struct certificate *new, const struct words *removed)
+{
+	struct words names = old_stays ? (struct words){ 0 } : list_inherited(old, new, removed);
+	const struct words own = list_inherited(new, old, removed);
+
+	for (int i = 0; i < own.count; i++)
+		words_add_once(&names, own.word[i]);
+	return names;
+}
+
+/* A private CA is known only by the issuer at which the previous chain ended. */
+static enum exit_code check_chain(
+	const struct certificate *old, const struct certificate *new, const struct words *names)
+{
+	const char *anchor = certificate_find_anchor(old), *end = certificate_find_anchor(new);
+	const char *why = arena_printf("ends at '%s', and no longer leads to '%s'", end, anchor);
+
+	if (!names->count || certificate_is_trusted(new))
+		return EXIT_OK;
+	if (!certificate_is_intact(new))
+		why = "has a certificate that is expired, or did not sign the one below it";
+	else if (is_self_signed(old) ||
+		 (!certificate_is_trusted(old) && words_contain(&new->issuers, anchor)))
+		return EXIT_OK;
+	return cli_error(0,
+		arena_printf(
+			"give fullchain.pem from the same CA; " DELIBERATE, words_join(names, ",")),
+		"clients would refuse the certificate for '%s': its chain %s", first_name(new),
+		why);
+}
+
+/* Judges by what the clients of `one` get afterwards, however the new list has come about. */
+static enum exit_code check_successors(struct service *service, const struct certificate *one,
+	const struct certificates *old, const struct certificates *list)
+{
+	const struct words *removed = &service->certificate_changes.removed;
+	bool stays = has_certificate(list, one);
+
+	for (const struct certificate *new = list->each; new < list->each + list->count; new ++) {
+		const struct words names = list_taken_over(one, stays, new, removed);
+
+		if (has_certificate(old, new))
+			continue;
+		if (check_chain(one, new, &names) != EXIT_OK)
+			return EXIT_REFUSED;
+		if (stays && one->names.count && !names.count &&
+			list_inherited(one, new, removed).count == one->names.count)
+			add_note(service,
+				"%s keeps its own certificate, although the new one covers it (certificate=-%s removes that)",
+				first_name(one), words_join(&one->names, ","));
 	}
 	return EXIT_OK;
 }
@@ -291,7 +332,8 @@ enum exit_code service_change_certificates(struct service *service, const char *
 	for (int i = 0; i < texts.count; i++)
 		arena_append(old.each, old.count, certificate_parse(texts.word[i]));
 	for (int i = 0; i < changes->removed.count && !(is_repeated && keeps); i++)
-		if (check_known(changes->removed.word[i], &old) != EXIT_OK)
+		if (check_known(changes->removed.word[i], &old, changes->added.count > 0) !=
+			EXIT_OK)
 			return EXIT_REFUSED;
 	for (int i = 0; i < old.count; i++)
 		arena_append(placed.each, placed.count, old.each[i]);
@@ -299,8 +341,11 @@ enum exit_code service_change_certificates(struct service *service, const char *
 		install(changes, true, &old, &placed) != EXIT_OK ||
 		select_served(&changes->removed, &old, &placed, &list) != EXIT_OK)
 		return EXIT_REFUSED;
-	for (int i = 0; i < old.count && code == EXIT_OK; i++)
+	for (int i = 0; i < old.count && code == EXIT_OK; i++) {
 		code = check_names(service, &old.each[i], &list);
+		if (code == EXIT_OK)
+			code = check_successors(service, &old.each[i], &old, &list);
+	}
 	if (code == EXIT_OK && (!list.count || list.count > CERTIFICATES_MAX))
 		code = cli_error(0,
 			arena_printf(

@@ -126,7 +126,8 @@ static void write_backend(struct words *lines, const struct service *service, co
 		"\tdefault-server check inter 2s fastinter 500ms downinter 1s fall 3 rise 2 init-addr libc,none");
 	if (has_version(service, "2.3"))
 		add_line(lines, "\toption srvtcpka\n\tsrvtcpka-idle 10s\n\tsrvtcpka-intvl 5s");
-	if (!value[SERVICE_CHECK]) /* a backend may fail an HTTP check to finish its requests */
+	/* A web server may fail its check to finish its requests, which have their own timeout. */
+	if (!value[SERVICE_CHECK] || value[SERVICE_TCP])
 		add_line(lines, "\tdefault-server on-marked-down shutdown-sessions");
 }
 
