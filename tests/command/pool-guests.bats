@@ -512,7 +512,7 @@ settings() {
 	grep web.allowed-pool cib.xml
 }
 
-@test "a new host must share the volume group, and one that is off blocks neither change nor remove" {
+@test "a new host must share the volume group, and one that is off blocks remove but not change" {
 	add_to_group
 	sed -i "s|</nodes>|<node id='3' uname='kvm-03'/>&|
 		s|</status>|\n<node_state id='3' uname='kvm-03' in_ccm='true' crmd='online' join='member' expected='member'/>&|" cib.xml
@@ -520,7 +520,6 @@ settings() {
 	switch_off 3
 	switch_off 2 member
 	refused 'may still run' change web vcpus=1
-	refused 'may still run' remove web
 	switch_on 2
 	switch_off 2
 	relevo change web priority=3 "iso=$WORK/empty.iso" --yes
@@ -550,15 +549,7 @@ settings() {
 	refused 'current definition' change web vcpus=2
 	switch_on 1
 	switch_off 2
-	cp lvm/volumes/web/tags tags
-	echo relevo:vm=7d2f6c11-9a0b-4b7e-8c52-3a5d8c1a7d02 >lvm/volumes/web/tags
-	refused 7d2f6c11 remove web
-	cp tags lvm/volumes/web/tags
-	run -0 relevo remove web --yes
-	has "$output" 'off (kvm-02)'
-	lacks "$output" repeat
-	[ -z "$(ls lvm/volumes)" ]
-	run -1 grep -E '<primitive|<rsc_location' cib.xml
+	refused 'relevo leave kvm-02' remove web
 }
 
 @test "a change is not made if the host that was off has returned during the confirmation" {
@@ -569,12 +560,9 @@ settings() {
 	meanwhile relevo_is_released 'cp online.xml cib.xml'
 	run -2 relevo change web vcpus=1 --yes
 	has "$output" 'kvm-03 is back'
-	switch_off 3
-	define web ''
-	refused "libvirt's or xl's own definition" remove web
 }
 
-@test "the definition that a host has kept of a removed VM blocks neither add nor hosts=" {
+@test "the definition that a host has kept of an earlier VM blocks neither add nor hosts=" {
 	pool "" "" ""
 	enter web --hosts=kvm-01,kvm-02
 	touch shared/web.qcow2

@@ -24,7 +24,6 @@
 #include "guest/guest_steps.h"
 #include "guest/host_list.h"
 #include "guest/hypervisor.h"
-#include "guest/placement/absent_hosts.h"
 #include "guest/vm_definition.h"
 #include "libvirt/virt_files.h"
 #include "libvirt/virt_xml.h"
@@ -552,13 +551,6 @@ static enum exit_code remove_guest(struct plan *plan, const struct guest *guest)
 		return code;
 	if (!plan_options.print)
 		describe_plan(guest);
-	if (guest->missing) {
-		const struct words absent = absent_hosts_list(guest);
-
-		cli_report(guest->name,
-			"its definition stays on the hosts that are off (%s), where nothing uses it any more",
-			words_join(&absent, ", "));
-	}
 	code = plan_execute(plan);
 	if (code == EXIT_OK && !plan_options.print)
 		cli_report(guest->name, "removed");
@@ -568,7 +560,7 @@ static enum exit_code remove_guest(struct plan *plan, const struct guest *guest)
 static enum exit_code read_and_remove_guest(const char *name)
 {
 	static struct guest guest;
-	enum exit_code code = guest_read_online(&guest, name);
+	enum exit_code code = guest_read(&guest, name);
 	struct plan plan = {
 		.subject = guest.id,
 		.self = guest.self,
@@ -578,16 +570,6 @@ static enum exit_code read_and_remove_guest(const char *name)
 
 	if (code == EXIT_OK)
 		code = drbd_check_not_moving(&guest);
-	if (code == EXIT_OK && guest.missing &&
-		(guest.mirrors || guest_is_defined(&guest, guest.source) ||
-			guest_has_xl_file(&guest, guest.primitive)))
-		code = cli_error(0,
-			"try again when it is back, or after relevo leave if it is gone for good",
-			"'%s' is missing: it would return with %s of '%s'", guest.missing,
-			guest.mirrors ? "a DRBD replica" : "libvirt's or xl's own definition",
-			name);
-	if (code == EXIT_OK)
-		code = absent_hosts_check(&plan, &guest);
 	if (code == EXIT_OK)
 		code = remove_guest(&plan, &guest);
 	return code;

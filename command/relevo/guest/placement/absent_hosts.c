@@ -10,7 +10,7 @@
 #include "guest/host_list.h"
 #include "remote/cib_steps.h"
 
-struct words absent_hosts_list(const struct guest *guest)
+static struct words absent_hosts_list(const struct guest *guest)
 {
 	struct words absent = { 0 },
 		     holders = guest->missing ? host_list_holders(guest->primitive) : absent;

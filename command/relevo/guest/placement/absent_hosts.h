@@ -6,8 +6,6 @@
 #include "guest/guest.h"
 #include "remote/plan.h"
 
-struct words absent_hosts_list(const struct guest *guest);
-
 /* Refuses unless they are known to be off. The plan checks under its locks that they still are. */
 enum exit_code absent_hosts_check(struct plan *plan, const struct guest *guest);
 

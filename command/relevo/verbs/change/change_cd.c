@@ -6,6 +6,7 @@
 #include "guest/guest_parts.h"
 #include "guest/hypervisor.h"
 #include "guest/vm_needs.h"
+#include "remote/operation.h"
 #include "storage/vm_drives.h"
 #include "verbs/change/guest_pci.h"
 
@@ -92,8 +93,9 @@ enum exit_code change_cd(struct change *change, const struct change_request *req
 		guest_pin_addresses(definition, running);
 		drive = drives_add_cd(xml_child(domain, "devices"), path);
 		change->definition = arena_own(xml_write(definition));
-	} else if (path ? strcmp(vm_reference_of(drive).path, path) != 0
-			: vm_reference_of(drive).source != NULL) {
+	} else if (change->plan.operation->is_resumed ||
+		   (path ? strcmp(vm_reference_of(drive).path, path) != 0
+			 : vm_reference_of(drive).source != NULL)) {
 		set_medium(drive, path);
 		change->definition = arena_own(xml_write(definition));
 	}
