@@ -124,7 +124,7 @@ both_have() { # WORD DRBD-RESOURCE...
 @test "a split brain is resolved in favour of the host that runs the VM, which keeps running" {
 	boots=$(record $A web-01 | cut -d' ' -f2)
 	split_brain web-01
-	status_has 'run: relevo recover web-01'
+	status_has 'relevo recover web-01'
 	run -2 on $B relevo recover web-01 $SLOW </dev/null
 	[[ $output == *"$A: web-01 runs here"*"$B: web-01 is stopped here"*"web-01 would lose 4 KiB"*"The data on $A will be kept"* ]] || fail "$output"
 	relevo recover web-01 --keep=$A

@@ -131,7 +131,7 @@ on_switch() { # BRIDGE TAG
 	refused "the bridge 'br0' would ignore a VLAN tag" add web --import=old.xml --bridge=br0.7
 	echo 1 >/sys/class/net/br0/bridge/vlan_filtering
 	plan add web --import=old.xml --bridge=old0:br0.7
-	umount /sys/class/net/br0/bridge
+	umount -l /sys/class/net/br0/bridge
 	planned_definition
 	defines "//interface[source/@bridge='br0' and vlan/tag/@id=7 and not(virtualport)]"
 	add_link br0.7

@@ -29,7 +29,7 @@ teardown_file() {
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	export HOST=h1 WORK=$PWD PATH=$PWD/bin:$PATH DRBD_DRIVER_VERSION_OVERRIDE=8.4.11
-	mkdir -p bin shared local host/h{1..6}/{relevo,images,net/br0,drbd,corosync}
+	mkdir -p bin shared local host/h{1..6}/{relevo,images,net/br0/bridge,drbd,corosync}
 	for i in {1..6}; do echo 'global { usage-count no; }' >"host/h$i/drbd/global_common.conf"; done
 	stand_in on 'cd $WORK/host/$1 && export HOST=$1 && exec unshare -mu sh -ec "hostname $1; mount --bind relevo /etc/relevo
 		mount --bind images /var/lib/libvirt/images; mount --bind net /sys/class/net; mount --bind drbd /etc/drbd.d
@@ -213,7 +213,7 @@ is_idle() {
 	grep -x 'another VM' host/h3/relevo/web.xml.replaced
 	[ ! -e host/h3/relevo/local.xml ]
 	settle 3
-	mkdir host/h3/net/br7
+	mkdir -p host/h3/net/br7/bridge
 	join h3
 	has_list dmz pool "h2 h3"
 }
@@ -678,7 +678,7 @@ print_step() { # FUNCTION
 	grep 'fixed.unprepared' cib.xml
 	(($(attribute h2 host_memory) < 999999999))
 	settle 3
-	mkdir host/h2/net/br7
+	mkdir -p host/h2/net/br7/bridge
 	join h2
 	run -1 grep unprepared cib.xml
 }
@@ -714,9 +714,9 @@ print_step() { # FUNCTION
 	cibadmin --delete --xml-text '<rsc_location id="web-not-h3"/>'
 	rm host/h[12]/images/web-seed.iso
 	sed -i 's|seed.iso.|& startupPolicy="optional"|' host/h[12]/relevo/web.xml
-	rmdir host/h3/net/br0
+	rm -r host/h3/net/br0
 	refused "no interface 'br0'" change web hosts=h1,h2,h3
-	mkdir host/h3/net/br0
+	mkdir -p host/h3/net/br0/bridge
 	plan change web hosts=h1,h2,h3
 	grep '^relevo_check_marked_disk .relevo-join-' plan
 	apply

@@ -148,7 +148,7 @@ write_cib() { # META-ATTRIBUTE of the mirror, ATTRIBUTE...
 	run -1 relevo status
 	for line in '^web +2 h ago +different, 1 d ago$' '^! r0: its replicas differed in 12 KiB' \
 		'^! kvm-01: cannot deliver a notification since 2027-.*: mail: refused$' \
-		'^! web: does not run: it waits for kvm-02' 'run: relevo recover --without=kvm-02\)$'; do
+		'^! web: does not run: it waits for kvm-02' '^    relevo recover --without=kvm-02$'; do
 		grep -qE "$line" <<<"$output" || fail "no '$line' in: $output"
 	done
 	relevo metrics >metrics

@@ -74,7 +74,7 @@ add_unlinked() { # RESOURCE
 	write_cib
 	record_handler_calls
 	run -1 relevo status
-	output_has 'waits for a' 'log in to b and run: relevo recover --without=a'
+	output_has 'waits for a' $'log in to b and run:\n    relevo recover --without=a'
 	run -1 grep UpToDate <<<"$output"
 	run -2 relevo recover --without=b --yes
 	hostname b
@@ -139,7 +139,7 @@ add_unlinked() { # RESOURCE
 	write_cib
 	run -1 relevo status
 	output_has 'relevo start web'
-	run -1 grep recover <<<"$output"
+	run -1 grep 'relevo recover' <<<"$output"
 	run -2 relevo recover --without=b --yes
 	ATTRIBUTES['a']+="<nvpair id='last' name='last-failure-web#start_0' value='1'/>" # the monitor has reset the count
 	write_cib

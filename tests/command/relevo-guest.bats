@@ -208,5 +208,5 @@ writes_in_order() { # FIRST LAST
 @test "a first guest is for the two hosts that have libvirt, not for the one that only votes" {
 	truncate -s 1M "$FOLDER/image.raw"
 	run -2 lab run a relevo add g6 --image="$FOLDER/image.raw" --print
-	[[ $output == *"there is no DRBD on 'a'"* ]] || fail "$output"
+	[[ $output == *"the hosts of 'g6' have no volume group"* ]] || fail "$output"
 }

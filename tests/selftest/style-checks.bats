@@ -54,12 +54,12 @@ complaints_are() { # LINE...
 	check 'house.complaints(root)'
 	complaints_are
 
-	write_file $C/guest/images/image.c '#include "report/table.h"' '#include "../verbs/subcommands.h"'
+	write_file $C/guest/image.c '#include "report/table.h"' '#include "../verbs/subcommands.h"'
 	write_file $C/verbs/drain.c '#include "move.h"' '#include "verbs/add/add_disk.h"'
 	write_file $C/misc/tools.c
 	check 'house.complaints(root)'
-	complaints_are "$C/guest/images/image.c includes $C/report/table.h, which is above the layer guest" \
-		"$C/guest/images/image.c includes $C/verbs/subcommands.h, which is above the layer guest" \
+	complaints_are "$C/guest/image.c includes $C/report/table.h, which is above the layer guest" \
+		"$C/guest/image.c includes $C/verbs/subcommands.h, which is above the layer guest" \
 		"$C/verbs/drain.c includes $C/verbs/move.h, which belongs to the subcommand move" \
 		"$C/verbs/drain.c includes $C/verbs/add/add_disk.h, which belongs to the subcommand add" \
 		"$C/misc/tools.c is in none of the layers verbs, report, relocate, health, balancing, storage, guest, remote, cluster, cli"

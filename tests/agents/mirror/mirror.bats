@@ -440,7 +440,7 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 	until_true 30 eval 'lab run b relevo status --timeout=60s | grep "degraded on b: .* has lost its peer"'
 	until_true 30 eval 'lab run b attrd_updater --name mirror-r0-state --query | grep "value=.1 peer-lost:peer"'
 	run -1 lab run b relevo status --timeout=60s
-	[[ $output == *"ONE REPLICA"*"(a is off"*"relevo join a)"* ]] || fail "$output"
+	[[ $output == *"ONE REPLICA"*"! a: is not in the cluster"*"run relevo join"* ]] || fail "$output"
 	lab wait-fenced a
 	lab on a
 	until_true 90 says b 'ds:UpToDate/UpToDate'
