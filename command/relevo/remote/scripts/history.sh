@@ -23,12 +23,13 @@ relevo_print_pacemaker_lines() (
 )
 
 # SINCE: prints what relevo has sent to the journal, and to the files of a syslog daemon. These may go
-# back further, have their times as in RFC 3339, and the lines that are in both count once.
+# back further, and the lines that are in both count once. Their times are in seconds or as in RFC 3339.
 relevo_print_command_lines() (
 	journalctl --quiet --no-pager --identifier=relevo --output=short-unix --since="@$1" 2>/dev/null || :
 	for file in /var/log/syslog* /var/log/messages /var/log/messages[.-][0-9]*; do
 		[ ! -f "$file" ] || [ "$(stat -c %Y "$file")" -lt "$1" ] || zcat -f "$file" | grep -a ' relevo\[' || :
 	done | tr -d '\000' | TZ=UTC0 awk -v since="$1" '
+		$1 ~ /^[0-9]+\.[0-9]+$/ && $1 >= since
 		match($1, /(Z|[-+][0-9][0-9]:?[0-9][0-9])$/) {
 			offset = substr($1, RSTART, 1) == "-" ? -60 : 60
 			offset *= RLENGTH > 1 ? 60 * substr($1, RSTART + 1, 2) + substr($1, length($1) - 1) : 0
