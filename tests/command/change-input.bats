@@ -275,7 +275,7 @@ started_before() { # RESOURCE [OPTION of crm_simulate...]
 	for change in vda=+1G disk=+1G vdb=- vda@fast firmware=replicated; do
 		refused 'needs both DRBD replicas' change web $change
 	done
-	refused 'DRBD replica' remove web
+	refused 'relevo leave kvm-02' remove web
 	plan change web memory=64M
 	has "$(<said)" 'cannot fail over' 'relevo join kvm-02'
 	[ "$(grep -oE 'web.unprepared.2|^relevo_replace_private /' plan | uniq | xargs)" = 'web.unprepared.2 relevo_replace_private /' ] || fail "$(<plan)"
