@@ -200,11 +200,9 @@ static void take_rest(struct run *run)
 
 static void feed(struct run *run, const char *input)
 {
-	size_t length = input ? strlen(input) : 0;
-
-	while (run->written < length) {
-		ssize_t part =
-			write(run->polled[IN].fd, input + run->written, length - run->written);
+	while (input && input[run->written]) {
+		const char *rest = input + run->written;
+		ssize_t part = write(run->polled[IN].fd, rest, strnlen(rest, 16 * PIPE_BUF));
 
 		if (part < 0 && errno == EAGAIN)
 			return;

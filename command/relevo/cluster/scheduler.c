@@ -15,6 +15,7 @@
 #include "cluster/session.h"
 
 #define OUTPUT_MAX (64 << 20)
+#define FROM_PIPE  "--xml-pipe"
 #define SAVE       "--save-"
 
 /* What one simulation costs with Pacemaker 2.1.5, by the size of its CIB. */
@@ -68,12 +69,12 @@ static char *read_file(const struct run_file *file, size_t *ret_size)
 	return NULL;
 }
 
-/* Begins the command line. Without `cib`, crm_simulate reads the live cluster. */
-static void begin_call(struct run *run, const char *cib, enum simulation_depth depth)
+/* Begins the command line. `source` is the option that says where the CIB comes from. */
+static void begin_call(struct run *run, const char *source, enum simulation_depth depth)
 {
 	run->saved.fd = -1;
 	words_add(&run->argv, "crm_simulate");
-	words_add(&run->argv, cib ? "--xml-pipe" : "--live-check");
+	words_add(&run->argv, source);
 	words_add(&run->argv, "--output-as=xml");
 	/* Otherwise it creates a file in Pacemaker's directory, and leaves it there if it is
 	 * killed. */
@@ -116,17 +117,30 @@ struct cluster_call scheduler_read_state(const char *text, const struct deadline
 	struct cluster_call call;
 
 	remove_old_copies();
-	begin_call(&run, text, SIMULATE_STATUS);
+	begin_call(&run, FROM_PIPE, SIMULATE_STATUS);
 	call = finish_call(&run, text);
 	cluster_call_all(&call, 1, deadline);
 	run_free(&run);
 	return call;
 }
 
-static struct cluster_call prepare_forecast(
-	struct run *run, const struct simulation *failure, const xmlNode *cib, const char *text)
+/* All simulations read one file in memory, because a pipe for each costs more than their results.
+ */
+static int share_input(const char *text)
 {
-	begin_call(run, text, SIMULATE_ACTIONS);
+	auto_close int fd = memfd_create("relevo", MFD_CLOEXEC);
+	size_t size = strlen(text);
+
+	return fd >= 0 && write(fd, text, size) == (ssize_t)size ? steal_fd(&fd) : -1;
+}
+
+static struct cluster_call prepare_forecast(struct run *run, const struct simulation *failure,
+	const xmlNode *cib, const char *text, int shared)
+{
+	begin_call(run,
+		shared < 0 ? FROM_PIPE
+			   : arena_printf("--xml-file=/proc/%d/fd/%d", (int)getpid(), shared),
+		SIMULATE_ACTIONS);
 	if (!failure->quorate)
 		words_add(&run->argv, "--quorum=0");
 	add_file(run, SAVE "graph=", &run->saved);
@@ -134,7 +148,7 @@ static struct cluster_call prepare_forecast(
 		if (forecast_fails(node, failure->site, failure->host))
 			words_add(
 				&run->argv, arena_printf("--node-fail=%s", xml_get(node, "uname")));
-	return finish_call(run, text);
+	return finish_call(run, shared < 0 ? text : NULL);
 }
 
 static int count_at_once(const char *text)
@@ -164,6 +178,7 @@ static void take_graph(
 void scheduler_simulate(struct simulation simulations[], int count, const xmlNode *cib,
 	const char *text, const struct deadline *deadline)
 {
+	auto_close int shared = share_input(text);
 	int at_once = count_at_once(text);
 
 	for (int next = 0; next < count && deadline_left(deadline);) {
@@ -176,7 +191,8 @@ void scheduler_simulate(struct simulation simulations[], int count, const xmlNod
 			if (!simulations[next].is_pending)
 				continue;
 			failures[some] = &simulations[next];
-			calls[some] = prepare_forecast(&runs[some], failures[some], cib, text);
+			calls[some] =
+				prepare_forecast(&runs[some], failures[some], cib, text, shared);
 			some++;
 		}
 		cluster_call_all(calls, some, deadline);
@@ -226,7 +242,7 @@ static int simulate_once(xmlDoc *cib, const char *failing, enum simulation_depth
 
 	if (cib)
 		xmlDocDumpMemory(cib, &input, &(int){ 0 });
-	begin_call(&run, (const char *)input, depth);
+	begin_call(&run, input ? FROM_PIPE : "--live-check", depth);
 	if (failing)
 		words_add(&run.argv, arena_printf("--node-fail=%s", failing));
 	call = finish_call(&run, (const char *)input);
@@ -285,7 +301,7 @@ bool scheduler_settle(xmlDoc *cib, xmlDoc **ret_reply, xmlDoc **ret_cib)
 	size_t size;
 
 	*ret_reply = *ret_cib = NULL;
-	begin_call(&run, input, SIMULATE_OUTCOME);
+	begin_call(&run, FROM_PIPE, SIMULATE_OUTCOME);
 	call = finish_call(&run, input);
 	cluster_call_all(&call, 1, session_deadline());
 	saved = read_file(&run.cib, &size);
