@@ -523,6 +523,11 @@ subject_for() { # NAME
 	relevo change www certificate=+shop.pem --yes
 	run -0 relevo change www certificate=wider.pem --yes
 	has "$output" 'shop.org.test keeps its own certificate'
+	issue private ''
+	issue intranet private intranet.org.test
+	issue renewed private intranet.org.test
+	relevo change www certificate=-intranet.org.test certificate=+intranet.pem --yes
+	relevo change www certificate=renewed.pem --yes
 }
 
 has_certificates() { # NAME...: in this order

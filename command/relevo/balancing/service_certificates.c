@@ -196,15 +196,40 @@ static bool has_certificate(const struct certificates *list, const struct certif
 	return false;
 }
 
-/* The names whose clients got `old`, and can now get `new`. An exact name beats a wildcard. */
-static struct words list_taken_over(const struct certificate *old, bool old_stays,
-	const struct certificate *new, const struct words *removed)
+/* What a client of that algorithm gets for a name, or NULL. An exact name beats a wildcard. */
+static const struct certificate *find_served(
+	const struct certificates *list, const char *name, const char *algorithm)
 {
-	struct words names = old_stays ? (struct words){ 0 } : list_inherited(old, new, removed);
-	const struct words own = list_inherited(new, old, removed);
+	const struct certificate *served = NULL;
+	int best = 0;
 
-	for (int i = 0; i < own.count; i++)
-		words_add_once(&names, own.word[i]);
+	for (const struct certificate *one = list->each; one < list->each + list->count; one++) {
+		int rank = 1 + words_contain(&one->names, name) +
+			   2 * (strcmp(one->algorithm, algorithm) == 0);
+
+		if (rank > best && certificate_covers(one, name)) {
+			served = one;
+			best = rank;
+		}
+	}
+	return served;
+}
+
+/* The names whose clients got `one` of the old list, and now get `new` of the new list. */
+static struct words list_taken_over(const struct certificate *one, const struct certificates *old,
+	const struct certificate *new, const struct certificates *list, const struct words *removed)
+{
+	struct words names = { 0 };
+
+	for (int i = 0; i < one->names.count + new->names.count; i++) {
+		const char *name = i < one->names.count ? one->names.word[i]
+							: new->names.word[i - one->names.count];
+
+		if (!words_contain(removed, name) &&
+			find_served(old, name, new->algorithm) == one &&
+			find_served(list, name, new->algorithm) == new)
+			words_add_once(&names, name);
+	}
 	return names;
 }
 
@@ -237,13 +262,13 @@ static enum exit_code check_successors(struct service *service, const struct cer
 	bool stays = has_certificate(list, one);
 
 	for (const struct certificate *new = list->each; new < list->each + list->count; new ++) {
-		const struct words names = list_taken_over(one, stays, new, removed);
+		const struct words names = list_taken_over(one, old, new, list, removed);
 
 		if (has_certificate(old, new))
 			continue;
 		if (check_chain(one, new, &names) != EXIT_OK)
 			return EXIT_REFUSED;
-		if (stays && one->names.count && !names.count &&
+		if (stays && one->names.count && !count_names(one, &new->names) &&
 			list_inherited(one, new, removed).count == one->names.count)
 			add_note(service,
 				"%s keeps its own certificate, although the new one covers it (certificate=-%s removes that)",
