@@ -86,9 +86,11 @@ refused() { # WORDS COMMAND...
 	cp cib.xml /var/lib/pacemaker/cib/shadow.plan
 	unset CIB_file
 	export CIB_shadow=plan
+	rm -f /run/relevo/forecast.json
 	run -0 relevo status
 	[[ $output == *"moves to b"*$'\n'"(All this is from the shadow CIB 'plan', as CIB_shadow is set.)" ]] ||
 		fail "$output"
+	cmp cib.xml /var/lib/pacemaker/cib/shadow.plan
 	CIB_shadow=plna refused "CIB_shadow is set, and 'plna' cannot be read (unset CIB_shadow to query the cluster)" \
 		relevo status
 }

@@ -412,7 +412,7 @@ is_rolled_back() { # REASON VERB ARGUMENT...
 	umount -l /usr/libexec/relevo/votes
 	rm /etc/corosync/corosync.conf
 	[ "$(awk '/^# on / { host = $3 } /^relevo_remove_own_certificates / { print host, $2 }' plan)" = 'kvm-03 /etc/relevo/www.pem' ]
-	cat "$BATS_TEST_DIRNAME"/../../command/relevo/remote/scripts/{step,facts,balancer}.sh >library.sh
+	cat "$TESTS"/../command/relevo/remote/scripts/{step,facts,balancer}.sh >library.sh
 	run -0 sh -ec '. ./library.sh; relevo_remove_own_certificates /etc/relevo/www.pem' # stat says NFS
 	has "$output" 'other hosts may share them'
 	[[ -e kvm-01/www.pem && -e kvm-01/www.certs/01.pem ]]

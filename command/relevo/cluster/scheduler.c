@@ -14,9 +14,10 @@
 #include "cluster/resource_status.h"
 #include "cluster/session.h"
 
-#define OUTPUT_MAX (64 << 20)
-#define FROM_PIPE  "--xml-pipe"
-#define SAVE       "--save-"
+#define OUTPUT_MAX   (64 << 20)
+#define FROM_CLUSTER "--live-check"
+#define FROM_PIPE    "--xml-pipe"
+#define SAVE         "--save-"
 
 /* What one simulation costs with Pacemaker 2.1.5, by the size of its CIB. */
 #define START_MS        40
@@ -73,6 +74,11 @@ static char *read_file(const struct run_file *file, size_t *ret_size)
 static void begin_call(struct run *run, const char *source, enum simulation_depth depth)
 {
 	run->saved.fd = -1;
+	/* It would prefer a shadow CIB to its input, and write the simulated failures into it. */
+	if (getenv("CIB_shadow") && strcmp(source, FROM_CLUSTER) != 0) {
+		words_add(&run->argv, "env");
+		words_add(&run->argv, "--unset=CIB_shadow");
+	}
 	words_add(&run->argv, "crm_simulate");
 	words_add(&run->argv, source);
 	words_add(&run->argv, "--output-as=xml");
@@ -242,7 +248,7 @@ static int simulate_once(xmlDoc *cib, const char *failing, enum simulation_depth
 
 	if (cib)
 		xmlDocDumpMemory(cib, &input, &(int){ 0 });
-	begin_call(&run, input ? FROM_PIPE : "--live-check", depth);
+	begin_call(&run, input ? FROM_PIPE : FROM_CLUSTER, depth);
 	if (failing)
 		words_add(&run.argv, arena_printf("--node-fail=%s", failing));
 	call = finish_call(&run, (const char *)input);
