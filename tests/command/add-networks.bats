@@ -20,7 +20,7 @@ add_link() { # NAME [ADDRESS [TYPE...]]
 }
 
 use_switch() { # BRIDGE
-	command -v ovsdb-server >/dev/null || skip "Open vSwitch is not installed"
+	command -v ovsdb-server >/dev/null || fail "no Open vSwitch: tests/deps night installs it"
 	export OVS_RUNDIR=$WORK OVS_DBDIR=$WORK OVS_LOGDIR=$WORK
 	ovsdb-tool create
 	ovsdb-server --remote="punix:$WORK/db.sock" --pidfile --detach 3>&-
@@ -86,6 +86,7 @@ on_switch() { # BRIDGE TAG
 	refused "there is no bridge 'eno1' on 'kvm-01' (all of its hosts have br0)" add shop --image=system.qcow2 --bridge=eno1
 }
 
+# bats test_tags=night
 @test "a card on Open vSwitch gets its port and its tag, also in a copy and from relevo change" {
 	use_switch ovs0
 	old_vm "<source bridge='ovs0'/><vlan><tag id='42'/></vlan>"
