@@ -3,18 +3,19 @@
 #include "storage/backups/backup_files.h"
 
 #include "base/cleanup.h"
+#include "cli/arena.h"
 #include "input.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	auto_free char *text = input_text(data, size);
-	const char *next = text;
-	struct backup_sum sum;
+	const struct arena_block *mark = arena_mark();
+	struct backup_files files = { 0 };
 
-	while (backup_sum_next(&next, &sum) > 0) {
-		MUST(sum.name_length >= 0 && sum.name + sum.name_length <= text + size);
-		MUST(sum.name - sum.digest > 64 &&
-			!memchr(sum.name, '\n', (size_t)sum.name_length));
-	}
+	backup_sums_parse(text, &files);
+	MUST(files.listed.count == files.digests.count);
+	for (int i = 0; i < files.listed.count; i++)
+		MUST(strlen(files.digests.word[i]) == 64 && !strchr(files.listed.word[i], '\n'));
+	arena_release(mark);
 	return 0;
 }

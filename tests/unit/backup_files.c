@@ -22,19 +22,17 @@ int main(void)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		const char *text = rows[i].text, *name = rows[i].last_name;
-		struct backup_sum sum = { .digest = "", .name = "" };
-		int r;
+		const char *name = rows[i].last_name;
+		struct backup_files files = { 0 };
+		bool is_read = backup_sums_parse(rows[i].text, &files);
+		int last = files.listed.count - 1;
 
-		while ((r = backup_sum_next(&text, &sum)) > 0)
-			;
 		if (name)
-			ok(r == 0 && sum.name_length == (int)strlen(name) &&
-					strncmp(sum.name, name, strlen(name)) == 0 &&
-					strncmp(sum.digest, SUM, strlen(SUM)) == 0,
+			ok(is_read && last >= 0 && strcmp(files.listed.word[last], name) == 0 &&
+					strcmp(files.digests.word[last], SUM) == 0,
 				"read: %s", rows[i].what);
 		else
-			ok(r < 0, "refused: %s", rows[i].what);
+			ok(!is_read, "refused: %s", rows[i].what);
 	}
 	return done();
 }

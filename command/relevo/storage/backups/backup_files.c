@@ -21,39 +21,25 @@
 /* Reading a disk to its end may take hours. */
 #define COMPARE_TIMEOUT_MS (1LL << 40)
 
-int backup_sum_next(const char **text, struct backup_sum *ret)
+bool backup_sums_parse(const char *text, struct backup_files *files)
 {
-	const char *line;
-	size_t length;
+	while (*(text += strspn(text, "\r\n"))) {
+		const char *line = text, *name;
 
-	do {
-		line = *text + strspn(*text, "\r\n");
-		length = strcspn(line, "\r\n");
-		*text = line + length;
-	} while (*line == '#');
-	if (length == 0)
-		return 0;
-	if (length <= DIGITS + 2 || strspn(line, "0123456789abcdefABCDEF") != DIGITS ||
-		line[DIGITS] != ' ' || !strchr(" *", line[DIGITS + 1]))
-		return -EBADMSG;
-	ret->digest = line;
-	ret->name = line + DIGITS + 2;
-	if (strncmp(ret->name, "./", 2) == 0)
-		ret->name += 2;
-	ret->name_length = (int)(*text - ret->name);
-	return 1;
-}
-
-static bool read_sums(const char *text, struct backup_files *files)
-{
-	struct backup_sum sum;
-	int r;
-
-	while ((r = backup_sum_next(&text, &sum)) > 0) {
-		words_add(&files->listed, arena_printf("%.*s", sum.name_length, sum.name));
-		words_add(&files->digests, arena_printf("%.*s", (int)DIGITS, sum.digest));
+		text += strcspn(line, "\r\n");
+		if (*line == '#')
+			continue;
+		if ((size_t)(text - line) <= DIGITS + 2 ||
+			strspn(line, "0123456789abcdefABCDEF") != DIGITS || line[DIGITS] != ' ' ||
+			!strchr(" *", line[DIGITS + 1]))
+			return false;
+		name = line + DIGITS + 2;
+		if (strncmp(name, "./", 2) == 0)
+			name += 2;
+		words_add(&files->listed, arena_printf("%.*s", (int)(text - name), name));
+		words_add(&files->digests, arena_printf("%.*s", (int)DIGITS, line));
 	}
-	return r == 0;
+	return true;
 }
 
 static char *read_file(int directory_fd, const char *name, size_t *ret_size)
@@ -90,7 +76,7 @@ void backup_files_read(int directory_fd, struct backup_files *ret)
 	const char *why;
 
 	*ret = (struct backup_files){ .uuid = "" };
-	ret->has_sums = sums && read_sums(sums, ret);
+	ret->has_sums = sums && backup_sums_parse(sums, ret);
 	if (!text)
 		text = read_file(directory_fd, "guest.xml", &size);
 	if (text && domain_xml_parse(text, size, &domain, &why) == 0) {

@@ -25,14 +25,8 @@ struct backup_files {
 /* Reads the definition and the checksums in an open directory. */
 void backup_files_read(int directory_fd, struct backup_files *ret);
 
-/* A line of SHA256SUMS. Its texts have no end of their own. */
-struct backup_sum {
-	const char *digest, *name;
-	int name_length;
-};
-
-/* Pure: parses the next line and advances `text`. Returns 1, 0 at the end, or -EBADMSG. */
-int backup_sum_next(const char **text, struct backup_sum *ret);
+/* Pure: appends the lines of SHA256SUMS to `listed` and `digests`. False at a malformed one. */
+bool backup_sums_parse(const char *text, struct backup_files *files);
 
 /* True if the name is a regular file whose content has the listed checksum. */
 bool backup_file_matches(int directory_fd, const struct backup_files *files, const char *name);
