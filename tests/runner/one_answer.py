@@ -32,7 +32,8 @@ RULES = (
     Rule(r'"[^"\n]*\b(?:lvremove -|drbdadm (?:create-md --force|invalidate)|--discard-my-data|blkdiscard )'
          r'|"relevo_(?:replica_(?:discard|overwrite)|drbd_(?:switch_disk|outdate_peer)) ',
          ("storage/",), "a step that destroys data needs a proof of the storage layer"),
-    Rule(r"->(?:plan_removal|remove_disk)\(", ("storage/",), "use storage_prove_removal()"),
+    Rule(r"(?:->remove_disk|\bdrbd_removal_plan|\bstorage_(?:lvm|directory)_plan_removal)\(", ("storage/",),
+         "use storage_prove_removal()"),
     Rule(r"\bGUEST_(?:ON_MIRROR|ON_VOLUME|IN_FILE|ELSEWHERE)\b", ("storage/", "guest/"),
          "ask storage/storage.h instead of testing the kind of a disk"),
     Rule(r'"cibadmin(?: |", ")--(?:modify|create|patch|replace)',

@@ -39,8 +39,7 @@ static struct words keep_differing_copies(
 			is_same_text(copy, size, definition) ||
 			(operation->is_resumed && !words_contain(&operation->earlier_notes, note)))
 			continue;
-		if (!words_contain(&operation->notes, note))
-			words_add(&operation->notes, note);
+		words_add_once(&operation->notes, note);
 		words_add(&differing, guest->hosts[i]);
 	}
 	if (differing.count)

@@ -267,12 +267,9 @@ enum exit_code guest_check_disk_users(
 
 static enum exit_code check_opener(const struct guest *guest, const char *host, const char *device)
 {
-	struct words hosts = { 0 };
-	const char *opener;
+	const char *opener = disk_identify_foreign_opener(
+		guest->self, *words_split(host), device, guest->domain, guest->uuid);
 
-	words_add(&hosts, host);
-	opener = disk_identify_foreign_opener(
-		guest->self, hosts, device, guest->domain, guest->uuid);
 	if (!opener)
 		return EXIT_OK;
 	return cli_error(0, "end that use first", "'%s' cannot release '%s': %s uses it",

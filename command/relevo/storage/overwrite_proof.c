@@ -61,29 +61,22 @@ static const char *find_user(const struct overwrite_request *request)
 	return is_file_of_backup(request->path) ? "it is part of a backup" : NULL;
 }
 
+/* A VM that may still run is stopped later, which fails if something else keeps its device open. */
 static const char *find_opener(const struct overwrite_request *request)
 {
-	struct words vm_hosts = { 0 };
+	const char *self = request->users->self, *path = request->path;
+	struct words hosts = { 0 };
 
-	if (access(request->path, F_OK) < 0)
+	if (request->may_be_open ? !request->vm || !request->owner || !storage_is_device(path)
+				 : access(path, F_OK) < 0)
 		return NULL;
 	if (request->vm)
-		vm_hosts = host_list_holders(request->vm);
-	return disk_identify_opener(request->users->self,
-		disk_list_hosts(request->users, &vm_hosts, request->path), request->path);
-}
-
-/* Before the VM is stopped, which fails if something else keeps its device open. */
-static const char *find_foreign_opener(const struct overwrite_request *request)
-{
-	struct words vm_hosts;
-
-	if (!request->vm || !request->owner || !storage_is_device(request->path))
-		return NULL;
-	vm_hosts = host_list_holders(request->vm);
-	return disk_identify_foreign_opener(request->users->self,
-		disk_list_hosts(request->users, &vm_hosts, request->path), request->path,
-		request->owner->name, request->owner->uuid);
+		hosts = host_list_holders(request->vm);
+	hosts = disk_list_hosts(request->users, &hosts, path);
+	if (!request->may_be_open)
+		return disk_identify_opener(self, hosts, path);
+	return disk_identify_foreign_opener(
+		self, hosts, path, request->owner->name, request->owner->uuid);
 }
 
 static const struct overwrite_proof *refuse(
@@ -103,7 +96,7 @@ const struct overwrite_proof *overwrite_prove(const struct overwrite_request *re
 	if (why)
 		return refuse(request, NULL, why);
 	why = find_user(request); /* this also finds the other hosts */
-	opener = request->may_be_open ? find_foreign_opener(request) : find_opener(request);
+	opener = find_opener(request);
 	if (opener)
 		return refuse(request,
 			strstr(opener, "Xen domain") ? "xl list shows its name" : NULL,

@@ -89,7 +89,7 @@ struct plan_step *shared_group_change(
 }
 
 void shared_group_create(struct plan *plan, const struct shared_group *group, const char *name,
-	long long size, const char *tag)
+	long long size, const char *tag, const char *owner)
 {
 	const struct guest *guest = group->guest;
 	const char *path = arena_printf("/dev/%s/%s", group->group->name, name);
@@ -114,16 +114,18 @@ void shared_group_create(struct plan *plan, const struct shared_group *group, co
 	step = plan_add_step(plan, group->facts->host, "relevo_with_volume %s %s", path,
 		proof_zero_new_volume(tag, path).text);
 	step->title = arena_printf("zeroing the new volume %s", name);
+	shared_group_change(plan, group,
+		shell_command("lvchange --quiet --addtag " SHARED_OWNER_TAG "%s %s", owner, path));
 }
 
-void shared_group_remove(
+struct plan_step *shared_group_remove(
 	struct plan *plan, const struct shared_group *group, const struct words *paths)
 {
 	struct words automatic = { 0 };
 	struct plan_step *step;
 
 	if (!paths->count)
-		return;
+		return NULL;
 	for (int i = 0; i < paths->count; i++)
 		if (!*shared_group_owner(host_find_volume(group->facts, paths->word[i])))
 			words_add(&automatic, paths->word[i]);
@@ -133,6 +135,7 @@ void shared_group_remove(
 	step = shared_group_change(plan, group, proof_remove_volumes(group->facts, paths));
 	step->title = "removing its volumes";
 	step->no_rollback = true;
+	return step;
 }
 
 const char *shared_group_owner(const struct host_volume *volume)

@@ -42,13 +42,13 @@ struct plan_step *shared_group_change(
 struct commands shared_group_locked(const struct shared_group *group, struct commands commands);
 
 /* Adds the steps that create an inactive volume with zeroes and this tag, and prove that the VM's
- * hosts see it. */
+ * hosts see it. Only then does it get the tag of its `owner`. */
 void shared_group_create(struct plan *plan, const struct shared_group *group, const char *name,
-	long long size, const char *tag);
+	long long size, const char *tag, const char *owner);
 
 /* Adds the steps that deactivate volumes on all hosts, which fails if one is open, and remove them.
- */
-void shared_group_remove(
+ * Returns the last step, or NULL without volumes. */
+struct plan_step *shared_group_remove(
 	struct plan *plan, const struct shared_group *group, const struct words *paths);
 
 /* The UUID in a volume's owner tag, or "". */

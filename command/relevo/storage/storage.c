@@ -15,7 +15,6 @@
 #include "guest/guest_kept.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
-#include "guest/guest_steps.h"
 #include "guest/host_list.h"
 #include "guest/hypervisor.h"
 #include "guest/vm_definition.h"
@@ -23,16 +22,13 @@
 #include "remote/volume.h"
 #include "storage/disk_openers.h"
 #include "storage/drbd/drbd_disks.h"
+#include "storage/drbd/drbd_removal.h"
 #include "storage/guest_users.h"
 #include "storage/storage_access.h"
 #include "storage/storage_directory.h"
 #include "storage/storage_drbd.h"
 #include "storage/storage_lvm.h"
 #include "storage/storage_proof.h"
-
-/* In the order in which the disks of a VM are removed. */
-static const struct storage_kind *const storage_kinds[] = { &storage_drbd, &storage_lvm,
-	&storage_directory, NULL };
 
 /* The only group that this host has in common with another candidate, if that is shared; or NULL.
  */
@@ -365,10 +361,9 @@ const struct removal_proof *storage_prove_removal(
 		return NULL;
 	if (plan && !keep && prove_store(proof) != EXIT_OK)
 		return NULL;
-	for (int i = 0; plan && storage_kinds[i]; i++)
-		if (storage_kinds[i]->check_removal &&
-			storage_kinds[i]->check_removal(plan, guest, keep) != EXIT_OK)
-			return NULL;
+	if (plan && (drbd_removal_check(plan, guest, keep) != EXIT_OK ||
+			    storage_lvm_check_removal(guest, keep) != EXIT_OK))
+		return NULL;
 	return guest_check_openers(guest, only) == EXIT_OK ? proof : NULL;
 }
 
@@ -418,29 +413,26 @@ static void require_closed_store(struct plan *plan, const struct removal_proof *
 static void remove_store(struct plan *plan, const struct removal_proof *proof)
 {
 	struct words files[PLAN_HOSTS] = { 0 };
-	struct guest_steps steps = { 0 };
 
 	for (int i = 0; i < proof->guest->count; i++)
 		words_add(&files[i], proof->store);
-	proof_remove_files(&steps, proof->guest, files);
-	guest_plan_steps(plan, proof->guest, &steps, NULL, true);
+	proof_plan_file_removal(plan, proof->guest, files, NULL, true);
 }
 
 void storage_plan_removal(struct plan *plan, const struct removal_proof *proof,
 	void (*plan_storage_stop)(struct plan *plan, const struct guest *guest))
 {
-	for (int i = 0; storage_kinds[i]; i++)
-		if (storage_kinds[i]->recheck_removal)
-			storage_kinds[i]->recheck_removal(plan, proof->guest, proof->keep);
+	drbd_removal_plan_check(plan, proof->guest, proof->keep);
 	plan_storage_stop(plan, proof->guest);
 	require_closed(plan, proof, true);
 	if (proof->store)
 		require_closed_store(plan, proof);
-	for (int i = 0; storage_kinds[i]; i++)
-		if (storage_kinds[i]->mark_removal)
-			storage_kinds[i]->mark_removal(plan, proof->guest, proof->keep);
-	for (int i = 0; storage_kinds[i]; i++)
-		storage_kinds[i]->plan_removal(plan, proof->guest, proof->keep);
+	/* The volumes are tagged before anything is removed. */
+	storage_lvm_mark_removal(plan, proof->guest, proof->keep);
+	drbd_removal_plan(plan, proof->guest);
+	storage_lvm_plan_removal(plan, proof->guest, proof->keep);
+	if (!proof->keep)
+		storage_directory_plan_removal(plan, proof->guest, NULL);
 	if (proof->store)
 		remove_store(plan, proof);
 }

@@ -10,7 +10,6 @@
 #include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
-#include "guest/guest_steps.h"
 #include "guest/hypervisor.h"
 #include "guest/images/image_source.h"
 #include "remote/host_facts.h"
@@ -122,7 +121,6 @@ static void describe(const struct new_disk *disk, const struct guest *guest, int
 static void plan_cleanup(struct plan *plan, const struct guest *guest, const struct new_disk *last)
 {
 	struct words files[PLAN_HOSTS] = { 0 };
-	struct guest_steps steps = { 0 };
 
 	for (int i = 0; i < guest->count; i++) {
 		for (const struct new_disk *disk = last; disk; disk = disk->previous)
@@ -130,8 +128,7 @@ static void plan_cleanup(struct plan *plan, const struct guest *guest, const str
 		plan_add_check(
 			plan, guest->hosts[i], "a disk is in use", disk_require_closed(&files[i]));
 	}
-	proof_remove_files(&steps, guest, files);
-	guest_plan_steps(plan, guest, &steps, "cleaning up after an earlier run", false);
+	proof_plan_file_removal(plan, guest, files, "cleaning up after an earlier run", false);
 }
 
 /* A rollback removes the file, and another command may have created it since the checks. */
@@ -261,12 +258,9 @@ static enum exit_code add_disk(struct disk_change *change, struct added_disk *ad
 	return EXIT_OK;
 }
 
-/* Deletes those images that are the VM's own: the disk `only`, or all. Returns false if there is
- * none. */
-static bool plan_deletion(
+bool storage_directory_plan_removal(
 	struct plan *plan, const struct guest *guest, const struct guest_disk *only)
 {
-	struct guest_steps steps = { 0 };
 	struct words images[PLAN_HOSTS] = { 0 };
 	bool is_deleted = false;
 
@@ -276,8 +270,7 @@ static bool plan_deletion(
 				words_add(&images[i], disk->path);
 		is_deleted |= images[i].count > 0;
 	}
-	proof_remove_files(&steps, guest, images);
-	guest_plan_steps(plan, guest, &steps, NULL, true);
+	proof_plan_file_removal(plan, guest, images, NULL, true);
 	return is_deleted;
 }
 
@@ -287,14 +280,9 @@ static enum exit_code remove_disk(
 {
 	const struct guest_disk *disk = guest_find_disk(change->guest, name);
 
-	*ret_is_deleted = disk && plan_deletion(change->early, change->guest, disk);
+	*ret_is_deleted =
+		disk && storage_directory_plan_removal(change->early, change->guest, disk);
 	return EXIT_OK;
-}
-
-static void plan_removal(struct plan *plan, const struct guest *guest, bool keep)
-{
-	if (!keep)
-		plan_deletion(plan, guest, NULL);
 }
 
 const struct storage_kind storage_directory = {
@@ -309,5 +297,4 @@ const struct storage_kind storage_directory = {
 	.grow_disk = grow_disk,
 	.add_disk = add_disk,
 	.remove_disk = remove_disk,
-	.plan_removal = plan_removal,
 };

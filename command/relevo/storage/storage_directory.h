@@ -11,4 +11,8 @@ extern const struct storage_kind storage_directory;
 enum exit_code storage_directory_hosts(
 	struct words *ret, const struct guest *guest, const char *directory);
 
+/* Deletes those images that are the VM's own: the disk `only`, or all. False if there is none. */
+bool storage_directory_plan_removal(
+	struct plan *plan, const struct guest *guest, const struct guest_disk *only);
+
 #endif

@@ -16,7 +16,6 @@
 #include "storage/drbd/drbd_grow.h"
 #include "storage/drbd/drbd_move.h"
 #include "storage/drbd/drbd_new.h"
-#include "storage/drbd/drbd_removal.h"
 #include "storage/storage_lvm.h"
 
 /* A volume with raw data becomes the backing disk of this host's replica. An image is converted. */
@@ -187,7 +186,4 @@ const struct storage_kind storage_drbd = {
 	.finish_disk = drbd_disks_finish,
 	.move_disk = drbd_move,
 	.remove_disk = drbd_disks_remove,
-	.check_removal = drbd_removal_check,
-	.recheck_removal = drbd_removal_plan_check,
-	.plan_removal = drbd_removal_plan,
 };

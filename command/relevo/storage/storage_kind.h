@@ -2,8 +2,7 @@
 /*
  * What relevo does with the disks of a VM, for each kind of storage. The functions check, and add
  * steps to a plan. Those that return an exit code report a refusal. `add_entries`, `plan_finish`,
- * `finish_disk`, `move_disk`, `check_removal`, `recheck_removal` and `mark_removal` may be NULL.
- * storage.h finds the kind.
+ * `finish_disk` and `move_disk` may be NULL. storage.h finds the kind.
  */
 #ifndef RELEVO_STORAGE_KIND_H
 #define RELEVO_STORAGE_KIND_H
@@ -99,14 +98,6 @@ struct storage_kind {
 	/* After the VM has released it. The definition may no longer have a disk of this name. */
 	enum exit_code (*remove_disk)(
 		struct disk_change *change, const char *name, bool *ret_is_deleted);
-
-	/* The removal of a VM, for whichever of its disks are of this kind. All run on any VM.
-	 * All kinds mark what they will remove before any kind removes something. */
-	enum exit_code (*check_removal)(struct plan *plan, const struct guest *guest, bool keep);
-	/* Runs when the VM has stopped, and the resources of its storage have not. */
-	void (*recheck_removal)(struct plan *plan, const struct guest *guest, bool keep);
-	void (*mark_removal)(struct plan *plan, const struct guest *guest, bool keep);
-	void (*plan_removal)(struct plan *plan, const struct guest *guest, bool keep);
 };
 
 #endif

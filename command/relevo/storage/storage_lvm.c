@@ -139,9 +139,8 @@ static void describe(const struct new_disk *disk, const struct guest *guest, int
 {
 	struct shared_group group = shared_group_find(guest, disk->place);
 	const char *where = group.is_local ? guest->all : "shared";
-	char size[24];
+	const char *size = format_size(disk->size);
 
-	format_bytes(size, disk->size);
 	if (disk->is_adopted)
 		printf("  %-*s  %s, %s, as it is\n", width, where, disk->path, size);
 	else
@@ -152,13 +151,12 @@ static void describe(const struct new_disk *disk, const struct guest *guest, int
 static void plan_cleanup(struct plan *plan, const struct guest *guest, const struct new_disk *last)
 {
 	struct shared_group group = shared_group_find(guest, last->place);
-	struct plan_step **first = plan->end;
 	long long size;
 	struct words paths = list_tagged(&group, "", &size);
+	struct plan_step *step = shared_group_remove(plan, &group, &paths);
 
-	shared_group_remove(plan, &group, &paths);
 	/* What follows can still be rolled back. */
-	for (struct plan_step *step = first ? *first : plan->steps; step; step = step->next)
+	if (step)
 		step->no_rollback = false;
 }
 
@@ -186,14 +184,11 @@ static void plan_create(struct plan *plan, const struct guest *guest, const stru
 {
 	struct shared_group group = shared_group_find(guest, disk->place);
 
-	if (disk->is_adopted) {
+	if (disk->is_adopted)
 		plan_adoption(plan, &group, disk);
-		return;
-	}
-	shared_group_create(plan, &group, disk->name, disk->size, guest_tag(guest, ""));
-	shared_group_change(plan, &group,
-		shell_command("lvchange --quiet --addtag " SHARED_OWNER_TAG "%s %s", disk->owner,
-			disk->path));
+	else
+		shared_group_create(
+			plan, &group, disk->name, disk->size, guest_tag(guest, ""), disk->owner);
 }
 
 static struct plan_step *plan_write(struct plan *plan, const struct guest *guest,
@@ -321,10 +316,7 @@ static enum exit_code add_disk(struct disk_change *change, struct added_disk *ad
 				guest->name, size >> 20);
 	} else {
 		shared_group_remove(change->early, &group, &leftovers);
-		shared_group_create(change->early, &group, name, added->size, tag);
-		shared_group_change(change->early, &group,
-			shell_command("lvchange --quiet --addtag " SHARED_OWNER_TAG "%s %s",
-				guest->uuid, added->path));
+		shared_group_create(change->early, &group, name, added->size, tag, guest->uuid);
 	}
 	if (*guest->on)
 		plan_add_step(change->plan, guest->on, "relevo_activate_volume %s", added->path)
@@ -343,7 +335,6 @@ static void finish_disk(struct disk_change *change)
 static enum exit_code check_deletion(
 	const struct shared_group *group, const struct host_volume *volume)
 {
-	const struct host_volume *snapshot = host_find_snapshot(group->facts, volume);
 	const struct guest *guest = group->guest;
 	const char *owner = shared_group_owner(volume);
 
@@ -352,10 +343,8 @@ static enum exit_code check_deletion(
 		return cli_error(0, "take it out of the definition",
 			"'%s' stays: its tag says that it belongs to the VM %s", volume->path,
 			owner);
-	if (snapshot)
-		return cli_error(0, host_snapshot_hint(snapshot),
-			"'%s' would be lost, because it is a snapshot of '%s'", snapshot->path,
-			volume->path);
+	if (proof_check_no_snapshot(group->facts, volume, volume->path) != EXIT_OK)
+		return EXIT_REFUSED;
 	if (guest->unreachable && !*owner)
 		return cli_error(0, "make sure that root can log in there",
 			"'%s' stays: '%s' does not answer, and may have it active", volume->path,
@@ -455,22 +444,6 @@ static bool is_local_volume(const struct guest *guest, const struct host_volume 
 	       shared_group_find(guest, volume->group).is_local;
 }
 
-static enum exit_code check_local_removal(const struct guest *guest, bool keep)
-{
-	enum exit_code code = EXIT_OK;
-
-	for (int i = 0; i < guest->facts->volumes && code == EXIT_OK; i++) {
-		const struct host_volume *volume = &guest->facts->volume[i];
-		struct shared_group group;
-
-		if (!is_local_volume(guest, volume) || guest_keeps_volume(guest, keep, 0, volume))
-			continue;
-		group = shared_group_find(guest, volume->group);
-		code = check_deletion(&group, volume);
-	}
-	return code;
-}
-
 /* The VM's local volumes on a host, also those below DRBD, that are kept, or those that are
  * removed. */
 static struct words list_local(const struct guest *guest, bool keep, int host, bool kept)
@@ -486,7 +459,7 @@ static struct words list_local(const struct guest *guest, bool keep, int host, b
 	return list;
 }
 
-static void add_tag(struct guest_steps *steps, int host, const char *tag, struct words volumes)
+void storage_lvm_add_tag(struct guest_steps *steps, int host, const char *tag, struct words volumes)
 {
 	if (!volumes.count)
 		return;
@@ -495,14 +468,14 @@ static void add_tag(struct guest_steps *steps, int host, const char *tag, struct
 }
 
 /* Tags the volumes, so that they are found after the files that name them are gone. */
-static void mark_removal(struct plan *plan, const struct guest *guest, bool keep)
+void storage_lvm_mark_removal(struct plan *plan, const struct guest *guest, bool keep)
 {
 	struct guest_steps steps = { 0 };
 
 	for (int i = 0; i < guest->count; i++) {
-		add_tag(&steps, i, guest_tag(guest, GUEST_TAG_REMOVING),
+		storage_lvm_add_tag(&steps, i, guest_tag(guest, GUEST_TAG_REMOVING),
 			list_local(guest, keep, i, false));
-		add_tag(&steps, i, guest_tag(guest, GUEST_TAG_KEPT),
+		storage_lvm_add_tag(&steps, i, guest_tag(guest, GUEST_TAG_KEPT),
 			list_local(guest, keep, i, true));
 	}
 	guest_plan_steps(plan, guest, &steps, NULL, false);
@@ -553,12 +526,18 @@ static void plan_local_release(struct plan *plan, const struct guest *guest, boo
 	}
 }
 
-static enum exit_code check_removal(struct plan *plan, const struct guest *guest, bool keep)
+enum exit_code storage_lvm_check_removal(const struct guest *guest, bool keep)
 {
 	struct words names = list_groups(guest);
-	enum exit_code code = check_local_removal(guest, keep);
+	enum exit_code code = EXIT_OK;
 
-	(void)plan;
+	guest_each_volume (volume, guest->facts)
+		if (is_local_volume(guest, volume) && !guest_keeps_volume(guest, keep, 0, volume)) {
+			struct shared_group group = shared_group_find(guest, volume->group);
+
+			if (check_deletion(&group, volume) != EXIT_OK)
+				return EXIT_REFUSED;
+		}
 	for (int i = 0; i < names.count && !keep && code == EXIT_OK; i++) {
 		struct shared_group group = shared_group_find(guest, names.word[i]);
 		struct words paths = list_volumes(&group);
@@ -571,7 +550,7 @@ static enum exit_code check_removal(struct plan *plan, const struct guest *guest
 }
 
 /* A volume that is kept must not count as the leftover of a later VM of this name. */
-static void plan_removal(struct plan *plan, const struct guest *guest, bool keep)
+void storage_lvm_plan_removal(struct plan *plan, const struct guest *guest, bool keep)
 {
 	struct words names = list_groups(guest);
 
@@ -614,7 +593,4 @@ const struct storage_kind storage_lvm = {
 	.add_disk = add_disk,
 	.finish_disk = finish_disk,
 	.remove_disk = remove_disk,
-	.check_removal = check_removal,
-	.mark_removal = mark_removal,
-	.plan_removal = plan_removal,
 };

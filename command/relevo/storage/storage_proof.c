@@ -162,20 +162,23 @@ static struct commands check_host(const struct guest *guest, int host)
 	return commands;
 }
 
-/* True if the host has answered the query about the VM, as all of the VM's own hosts must. */
-static bool has_answered(const struct guest *guest, int host)
+/* The hosts that have answered the query about the VM, as all of the VM's own hosts must. */
+static struct words list_answering(const struct guest *guest, const char *except)
 {
-	return host < guest->count || !guest->silence[host];
+	struct words hosts = { 0 };
+
+	for (int i = 0; i < guest->queried; i++)
+		if ((i < guest->count || !guest->silence[i]) &&
+			!(except && host_name_equal(guest->hosts[i], except)))
+			words_add(&hosts, guest->hosts[i]);
+	return hosts;
 }
 
 /* A host that join admits meanwhile would have the old definition. */
 static void require_same_hosts(struct plan *plan, const struct guest *guest)
 {
-	struct words hosts = { 0 };
+	struct words hosts = list_answering(guest, NULL);
 
-	for (int i = 0; i < guest->queried; i++)
-		if (has_answered(guest, i))
-			words_add(&hosts, guest->hosts[i]);
 	plan_share_lock(plan, "cluster", "the cluster's hosts", words_join(&hosts, " "));
 	plan_add_check(plan, guest->self, "the VM has changed",
 		shell_command(
@@ -186,14 +189,10 @@ static void require_same_hosts(struct plan *plan, const struct guest *guest)
 /* libvirt does not see a VM that xl has started. An interrupted adoption may leave that running. */
 static void require_no_xl_guest(struct plan *plan, const struct guest *guest)
 {
-	struct words hosts = { 0 };
+	struct words hosts = list_answering(guest, guest->on);
 
-	if (guest_hypervisor(guest) != &hypervisor_xen || guest_is_unfinished(guest))
-		return;
-	for (int i = 0; i < guest->queried; i++)
-		if (has_answered(guest, i) && !host_name_equal(guest->hosts[i], guest->on))
-			words_add(&hosts, guest->hosts[i]);
-	if (hosts.count)
+	if (guest_hypervisor(guest) == &hypervisor_xen && !guest_is_unfinished(guest) &&
+		hosts.count)
 		plan_add_check(plan, words_join(&hosts, " "), "it runs outside of the cluster",
 			shell_command(
 				"relevo_xl_check_not_outside %s %s", guest->domain, guest->id))
@@ -243,9 +242,10 @@ static struct commands remove_files(const struct words *paths, const char *reply
 	return commands;
 }
 
-void proof_remove_files(
-	struct guest_steps *ret, const struct guest *guest, const struct words paths[PLAN_HOSTS])
+void proof_plan_file_removal(struct plan *plan, const struct guest *guest,
+	const struct words paths[PLAN_HOSTS], const char *title, bool no_rollback)
 {
+	struct guest_steps steps = { 0 };
 	struct deadline deadline = deadline_in(QUERY_MS);
 	struct host_call calls[PLAN_HOSTS];
 	int hosts[PLAN_HOSTS], count = 0;
@@ -260,8 +260,9 @@ void proof_remove_files(
 	if (count)
 		host_call_all(guest->self, calls, count, &deadline);
 	for (int i = 0; i < count; i++) {
-		ret->run[hosts[i]] =
+		steps.run[hosts[i]] =
 			remove_files(&paths[hosts[i]], calls[i].status == 0 ? calls[i].text : "");
 		free(calls[i].text);
 	}
+	guest_plan_steps(plan, guest, &steps, title, no_rollback);
 }

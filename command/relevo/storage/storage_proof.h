@@ -53,10 +53,10 @@ enum exit_code proof_check_no_snapshot(
 	const struct host_facts *facts, const struct host_volume *volume, const char *name);
 
 /*
- * Commands that remove files unless they were replaced, with a list for each of the VM's hosts. It
- * queries the hosts, and the files of one that does not answer cannot be removed.
+ * Adds steps that remove files unless they were replaced, with a list for each of the VM's hosts.
+ * It queries the hosts, and the files of one that does not answer cannot be removed.
  */
-void proof_remove_files(
-	struct guest_steps *ret, const struct guest *guest, const struct words paths[PLAN_HOSTS]);
+void proof_plan_file_removal(struct plan *plan, const struct guest *guest,
+	const struct words paths[PLAN_HOSTS], const char *title, bool no_rollback);
 
 #endif

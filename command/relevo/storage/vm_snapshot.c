@@ -9,6 +9,7 @@
 #include "cli/common.h"
 #include "guest/drbd/drbd_config.h"
 #include "guest/guest.h"
+#include "guest/guest_groups.h"
 #include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
@@ -59,8 +60,7 @@ static void add_part(const struct guest *guest, struct snapshot_parts *parts, co
 
 	*part = (struct snapshot_part){ .name = name,
 		.device = device,
-		.mirror = volume ? drbd_volume_resource(volume) : NULL,
-		.written = volume ? drbd_volume_resource(volume) : device };
+		.mirror = volume ? drbd_volume_resource(volume) : NULL };
 	for (int i = 0; i < guest->count; i++)
 		part->origin[i] = host_find_volume(
 			&guest->facts[i], volume ? find_backing(guest, i, volume) : device);
@@ -115,10 +115,8 @@ enum exit_code vm_snapshot_check_part(const struct guest *guest, const struct sn
 /* Each chunk of 64 KiB needs 16 bytes of metadata, and the header and the ends need four chunks. */
 long long vm_snapshot_size(const struct host_facts *facts, const struct host_volume *origin)
 {
-	const struct host_group *group = host_find_group(facts, origin->group);
-	long long extent = group && group->extent > 0 ? group->extent : 1;
-
-	return (origin->size + origin->size / 4096 + (256 << 10) + extent - 1) / extent * extent;
+	return guest_round_to_extents(host_find_group(facts, origin->group),
+		origin->size + origin->size / 4096 + (256 << 10));
 }
 
 void vm_snapshot_plan_volumes(struct plan *plan, const struct guest *guest,
@@ -129,7 +127,7 @@ void vm_snapshot_plan_volumes(struct plan *plan, const struct guest *guest,
 
 	for (const struct snapshot_part *part = parts->each; part < parts->each + parts->count;
 		part++) {
-		words_add(&counted, part->written);
+		words_add(&counted, part->mirror ? part->mirror : part->device);
 		for (int i = 0; i < guest->count; i++)
 			shell_add(&steps.run[i], "relevo_create_vm_snapshot %s %s %s %lld",
 				guest->uuid, part->origin[i]->path,

@@ -20,8 +20,7 @@
 struct snapshot_part {
 	const char *name; /* the target, "vda"; NULL for the store */
 	const char *device;
-	const char *mirror;  /* its DRBD resource, or NULL */
-	const char *written; /* the DRBD resource or else the device, whose writes are counted */
+	const char *mirror;                           /* its DRBD resource, or NULL */
 	const struct host_volume *origin[PLAN_HOSTS]; /* NULL where it is not on LVM */
 };
 

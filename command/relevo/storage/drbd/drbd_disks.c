@@ -31,6 +31,7 @@
 #include "storage/drbd/drbd_new.h"
 #include "storage/guest_reload.h"
 #include "storage/storage_kind.h"
+#include "storage/storage_lvm.h"
 #include "storage/storage_proof.h"
 
 /* Removes a name from the parameter `mirrors`, and appends it again if `include` is set. */
@@ -243,6 +244,15 @@ void drbd_disks_finish(struct disk_change *change)
 		drbd_plan_finish(change->plan, change->guest, &change->new_mirror);
 }
 
+/* True if a volume, which may be NULL, has the tag of this disk's removal. */
+static bool is_being_removed(
+	const struct guest *guest, const struct host_volume *volume, const char *disk)
+{
+	const char *tagged = guest_pending_disk(guest, volume, GUEST_TAG_REMOVING_DISK);
+
+	return tagged && strcmp(tagged, disk) == 0;
+}
+
 /* The remaining volumes of a disk's DRBD resource on a host. */
 static struct words list_volumes(
 	const struct guest *guest, int host, const char *mirror, const char *disk)
@@ -251,9 +261,7 @@ static struct words list_volumes(
 	struct words list = { 0 };
 
 	guest_each_volume (volume, facts) {
-		const char *tagged_disk =
-			guest_pending_disk(guest, volume, GUEST_TAG_REMOVING_DISK);
-		bool own = tagged_disk && strcmp(tagged_disk, disk) == 0;
+		bool own = is_being_removed(guest, volume, disk);
 
 		guest_each_replica (replica, guest)
 			own = own ||
@@ -361,14 +369,8 @@ static void plan_tags(struct disk_change *change, const char *mirror, const char
 	const char *tag = guest_tag(guest, arena_printf(".%s" GUEST_TAG_REMOVING_DISK, disk));
 	struct guest_steps steps = { 0 };
 
-	for (int i = 0; i < guest->count; i++) {
-		struct words volumes = list_volumes(guest, i, mirror, disk);
-
-		if (!volumes.count)
-			continue;
-		steps.run[i] = shell_command("lvchange --quiet --addtag %s %p", tag, &volumes);
-		steps.undo[i] = shell_command("lvchange --quiet --deltag %s %p", tag, &volumes);
-	}
+	for (int i = 0; i < guest->count; i++)
+		storage_lvm_add_tag(&steps, i, tag, list_volumes(guest, i, mirror, disk));
 	/* Once an interrupted run has taken the disk out of the definition, only its tags lead to
 	 * it. */
 	guest_plan_steps(change->early, guest, &steps, NULL, !guest_find_disk(guest, disk));
@@ -376,21 +378,14 @@ static void plan_tags(struct disk_change *change, const char *mirror, const char
 
 const char *drbd_disks_find_pending_removal(const struct guest *guest, const char *disk)
 {
-	guest_each_replica (replica, guest) {
-		const char *tagged_disk = guest_pending_disk(guest,
-			host_find_volume(replica->host, replica->backing), GUEST_TAG_REMOVING_DISK);
-
-		if (tagged_disk && strcmp(tagged_disk, disk) == 0)
+	guest_each_replica (replica, guest)
+		if (is_being_removed(
+			    guest, host_find_volume(replica->host, replica->backing), disk))
 			return replica->mirror;
-	}
 	for (int i = 0; i < guest->count; i++)
-		guest_each_volume (volume, &guest->facts[i]) {
-			const char *tagged_disk =
-				guest_pending_disk(guest, volume, GUEST_TAG_REMOVING_DISK);
-
-			if (tagged_disk && strcmp(tagged_disk, disk) == 0)
+		guest_each_volume (volume, &guest->facts[i])
+			if (is_being_removed(guest, volume, disk))
 				return ""; /* the DRBD resource is already removed */
-		}
 	return NULL;
 }
 

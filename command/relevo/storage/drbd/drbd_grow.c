@@ -15,6 +15,7 @@
 #include "remote/plan.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
+#include "storage/storage_lvm.h"
 #include "storage/storage_proof.h"
 
 #define GIB (1LL << 30)
@@ -74,6 +75,7 @@ static enum exit_code find_growths(const struct guest *guest, const struct guest
 	for (int i = 0; i < guest->replicas && code == EXIT_OK; i++) {
 		const struct drbd_replica *replica = &guest->replica[i];
 		struct growth *growth = &growths[*ret_count];
+		const struct host_volume *snapshot;
 
 		if (strcmp(replica->mirror, disk->mirror) != 0 || replica->number != disk->number ||
 			!*replica->backing || *ret_count == PLAN_HOSTS)
@@ -86,13 +88,11 @@ static enum exit_code find_growths(const struct guest *guest, const struct guest
 			return cli_error(0, "make it larger by hand, then: drbdadm resize",
 				"'%s' on '%s' is not an LVM volume", replica->backing,
 				replica->host->host);
-		if (host_find_snapshot(replica->host, growth->volume))
-			return cli_error(0,
-				host_snapshot_hint(
-					host_find_snapshot(replica->host, growth->volume)),
+		snapshot = host_find_snapshot(replica->host, growth->volume);
+		if (snapshot)
+			return cli_error(0, host_snapshot_hint(snapshot),
 				"'%s' on '%s' cannot grow while it has the snapshot '%s'",
-				replica->backing, replica->host->host,
-				host_find_snapshot(replica->host, growth->volume)->path);
+				replica->backing, replica->host->host, snapshot->path);
 		code = check_free_space(
 			guest, growth, *replica->meta ? target : add_metadata_size(target));
 		if (code == EXIT_OK)
@@ -100,15 +100,6 @@ static enum exit_code find_growths(const struct guest *guest, const struct guest
 		++*ret_count;
 	}
 	return code;
-}
-
-static struct commands extend_volume(const struct host_volume *volume, long long size)
-{
-	struct commands commands = proof_check_volume(volume);
-
-	shell_add(&commands, "lvextend --quiet --size %lldb %s", size, volume->path);
-	shell_add(&commands, "sync --data %s", volume->path);
-	return commands;
 }
 
 /*
@@ -127,13 +118,14 @@ static void plan_volumes(struct disk_change *change, const struct growth growths
 
 		/* Internal metadata is at the end of the volume, where the zeroes begin. */
 		tags.run[growth->host] = proof_check_size(growth->volume);
-		shell_add(&tags.run[growth->host], "lvchange --quiet --addtag %s %s", tag, path);
-		tags.undo[growth->host] =
-			shell_command("lvchange --quiet --deltag %s %s", tag, path);
+		storage_lvm_add_tag(&tags, growth->host, tag, *words_split(path));
 		if (growth->size <= growth->volume->size)
 			continue;
-		sizes.run[growth->host] = extend_volume(growth->volume, growth->size);
-		sizes.undo[growth->host] = proof_check_volume(growth->volume);
+		sizes.run[growth->host] = sizes.undo[growth->host] =
+			proof_check_volume(growth->volume);
+		shell_add(&sizes.run[growth->host], "lvextend --quiet --size %lldb %s",
+			growth->size, path);
+		shell_add(&sizes.run[growth->host], "sync --data %s", path);
 		shell_add(&sizes.undo[growth->host], "relevo_shrink_unused_volume %s %lld %d %lld",
 			path, growth->volume->size, growth->minor, current / 512);
 	}

@@ -24,11 +24,10 @@ static int find_resource_line(const struct guest *guest, int host, const char *m
 }
 
 /* Removes the last resource of a file first, so that the line numbers of the others stay valid. */
-void drbd_removal_plan(struct plan *plan, const struct guest *guest, bool keep)
+void drbd_removal_plan(struct plan *plan, const struct guest *guest)
 {
 	struct guest_steps steps = { 0 };
 
-	(void)keep;
 	for (int i = 0; i < guest->mirrors; i++)
 		drbd_plan_tiebreaker_removal(plan, guest, guest->mirror[i]);
 	for (int i = 0; i < guest->count; i++) {
@@ -115,19 +114,17 @@ void drbd_removal_plan_check(struct plan *plan, const struct guest *guest, bool 
 static enum exit_code check_groups(const struct guest *guest, bool keep, int host)
 {
 	const struct host_facts *facts = &guest->facts[host];
-	enum exit_code code = EXIT_OK;
 
-	for (int i = 0; i < facts->volumes && code == EXIT_OK; i++) {
-		const struct host_volume *volume = &facts->volume[i];
-
+	guest_each_volume (volume, facts)
 		if (guest_replica_on(guest, facts, volume->path) &&
 			guest_has_volume(guest, host, volume) &&
-			!guest_keeps_volume(guest, keep, host, volume))
-			code = guest_check_group_local(guest, facts, volume->group,
+			!guest_keeps_volume(guest, keep, host, volume) &&
+			guest_check_group_local(guest, facts, volume->group,
 				arena_printf("remove '%s'", volume->path),
-				"use --keep-disk; then run lvchange -an on all hosts, and lvremove on one");
-	}
-	return code;
+				"use --keep-disk; then run lvchange -an on all hosts, and lvremove on one") !=
+				EXIT_OK)
+			return EXIT_REFUSED;
+	return EXIT_OK;
 }
 
 enum exit_code drbd_removal_check(struct plan *plan, const struct guest *guest, bool keep)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Removes the disks on DRBD of a VM: see storage_kind.h. */
+/* Removes the disks on DRBD of a VM, for the proof of storage.h. */
 #ifndef RELEVO_DRBD_REMOVAL_H
 #define RELEVO_DRBD_REMOVAL_H
 
@@ -8,7 +8,8 @@
 #include "remote/plan.h"
 
 enum exit_code drbd_removal_check(struct plan *plan, const struct guest *guest, bool keep);
+/* Runs when the VM has stopped, and the resources of its storage have not. */
 void drbd_removal_plan_check(struct plan *plan, const struct guest *guest, bool keep);
-void drbd_removal_plan(struct plan *plan, const struct guest *guest, bool keep);
+void drbd_removal_plan(struct plan *plan, const struct guest *guest);
 
 #endif
