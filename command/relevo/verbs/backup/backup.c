@@ -26,7 +26,6 @@
 #include "verbs/backup/backup_cluster.h"
 #include "verbs/backup/backup_domain.h"
 #include "verbs/backup/backup_guard.h"
-#include "verbs/backup/backup_identity.h"
 #include "verbs/backup/backup_max_age.h"
 #include "verbs/backup/backup_resource.h"
 #include "verbs/backup/backup_restic.h"
@@ -123,13 +122,11 @@ static const struct param rows[] = {
 
 struct backup {
 	const char *guest;
-	const char *target; /* the directory for backups */
-	long long time;     /* of the copy */
+	long long time; /* of the copy */
 	struct backup_guard guard;
 	struct backup_series series;
 	struct answer job;           /* the helper's reply to "begin" */
 	struct xen_backup *xen;      /* NULL for KVM */
-	struct words images;         /* the files that were written */
 	struct words disks, sources; /* "vda", and the options by which qemu opens it */
 	struct restic_backup restic;
 };
@@ -137,13 +134,13 @@ struct backup {
 static enum exit_code check_arguments(struct backup *backup, const char *directory)
 {
 	const char *missing = image_missing_program();
-	int *target_fd = &backup->guard.target_fd;
+	int *target_fd = &backup->series.target_fd;
 
 	if (!*backup->guest || strchr(backup->guest, '/'))
 		return cli_error(0, "virsh list shows the names", "'%s' is not a valid guest name",
 			backup->guest);
-	backup->target = realpath(directory, arena_alloc(PATH_MAX));
-	if (!backup->target)
+	backup->series.target = realpath(directory, arena_alloc(PATH_MAX));
+	if (!backup->series.target)
 		return cli_error(errno, "create it, or mount what belongs there",
 			"cannot use the directory '%s'", directory);
 	*target_fd = file_open(arena_printf("%s/", directory), O_RDONLY | O_DIRECTORY, 0);
@@ -154,6 +151,7 @@ static enum exit_code check_arguments(struct backup *backup, const char *directo
 			"cannot use the directory '%s'", directory);
 	if (faccessat(*target_fd, ".", W_OK, 0) < 0)
 		return cli_error(errno, NULL, "cannot write to the directory '%s'", directory);
+	backup->guard.target_fd = *target_fd;
 	if (missing)
 		return cli_error(0, NULL, "there is no %s", missing);
 	return EXIT_OK;
@@ -165,9 +163,6 @@ static enum exit_code check_guest(struct backup *backup)
 	struct backup_series *series = &backup->series;
 	bool is_running;
 
-	*series = (struct backup_series){ .target_fd = backup->guard.target_fd,
-		.target = backup->target,
-		.guest = backup->guest };
 	if (hypervisor_of_this_host() == &hypervisor_xen &&
 		backup_xen_find(backup->guest, &backup->xen) != EXIT_OK)
 		return EXIT_REFUSED;
@@ -196,7 +191,7 @@ static int name_directory(struct backup *backup)
 
 	backup->time = now;
 	strftime(stamp, sizeof(stamp), "%Y%m%dT%H%M%SZ", gmtime_r(&now, &parts));
-	length = snprintf(name, PATH_MAX, "%s/%s-%s", backup->target, backup->guest, stamp);
+	length = snprintf(name, PATH_MAX, "%s/%s-%s", backup->series.target, backup->guest, stamp);
 	if (length + sizeof(BACKUP_UNFINISHED) > PATH_MAX)
 		return -ENAMETOOLONG;
 	if (access(name, F_OK) == 0)
@@ -310,7 +305,7 @@ static enum exit_code abort_copy(
 
 /* Writes the image of a disk. `from` has the options of qemu-img for it. 0, or -EIO and why. */
 static int write_image(
-	struct backup *backup, const char *disk, const char *from, char why[REASON_MAX])
+	const struct backup *backup, const char *disk, const char *from, char why[REASON_MAX])
 {
 	struct words *arguments = words_split("-m 8 -O qcow2"); /* with -W, the order would vary */
 	const char *to = arena_printf("./%s.qcow2", disk);
@@ -329,14 +324,13 @@ static int write_image(
 	words_add(arguments, from);
 	words_add(arguments, to);
 	words_add(arguments, NULL);
-	words_add(&backup->images, to);
 	return image_copy(arena_printf("%s: disk %s", backup->guest, disk), arguments->word, why);
 }
 
 /* In a stream, a time would make the backup of an unchanged VM differ. Returns 0 or -errno. */
 static int write_manifest(struct backup *backup)
 {
-	struct backup_manifest manifest = { .identity = backup_identity(backup->guest) };
+	struct backup_manifest manifest = { 0 };
 
 	backup_describe_resource(backup->guest, &manifest);
 	backup->series.identity = manifest.identity;
@@ -469,8 +463,9 @@ static enum exit_code copy_disks(struct backup *backup)
 /* Flushes the images to disk. Returns 0 or -errno. */
 static int sync_images(const struct backup *backup)
 {
-	for (int i = 0; i < backup->images.count; i++) {
-		auto_close int fd = open(backup->images.word[i], O_RDONLY | O_CLOEXEC);
+	for (int i = 0; i < backup->disks.count; i++) {
+		auto_close int fd = open(
+			arena_printf("./%s.qcow2", backup->disks.word[i]), O_RDONLY | O_CLOEXEC);
 
 		if (fd < 0 || fsync(fd) < 0)
 			return -errno;
@@ -512,8 +507,8 @@ static enum exit_code finish_directory(struct backup *backup)
 					      &backup->series, basename(path), options.keep)
 				    : EXIT_OK;
 	}
-	cli_error(*why ? 0 : -r, NULL, "cannot finish the backup in '%s'%s%s", backup->target,
-		*why ? ": " : "", why);
+	cli_error(*why ? 0 : -r, NULL, "cannot finish the backup in '%s'%s%s",
+		backup->series.target, *why ? ": " : "", why);
 	return EXIT_PROBLEM;
 }
 
@@ -529,7 +524,7 @@ static enum exit_code take_backup(struct backup *backup)
 
 static enum exit_code back_up_here(const char *guest, const char *directory)
 {
-	struct backup backup = { .guest = guest, .guard.guest = guest };
+	struct backup backup = { .guest = guest, .guard.guest = guest, .series.guest = guest };
 	struct deadline now = deadline_in(0);
 	auto_close int lock = -1;
 	const char *name = arena_printf("backup-%s", guest);

@@ -15,19 +15,13 @@
  */
 const char *backup_domain_name(const char *definition, const char *name, const char *id);
 
-/*
- * Asks the cluster for the primitive of this libvirt domain, or NULL. Its CIB may have only that,
- * the cluster's options and its nodes. Returns 0, or the error of session_explain().
- */
-int backup_read_resource(const char *domain, const xmlNode **ret, char why[REASON_MAX]);
-
 /* The primitive that runs this libvirt domain, or NULL. */
 const xmlNode *backup_find_resource(const xmlNode *cib, const char *domain);
 
 /* Records the backup of a libvirt domain, if it is a VM of the cluster. Reports a failure. */
 void backup_record(const char *domain, long long time);
 
-/* Fills in what the cluster knows about this libvirt domain, if it answers. */
+/* Fills in what the cluster knows about the domain whose backup is in the current directory. */
 void backup_describe_resource(const char *domain, struct backup_manifest *manifest);
 
 #endif

@@ -36,8 +36,7 @@ struct old_backup {
 	const char *name;
 	struct backup_files files;
 	long long time, sequence;
-	enum { UNCHECKED, INTACT, DAMAGED } state;
-	const char *damaged_file;
+	const char *damaged_file; /* or NULL; only a backup that is kept is checked */
 	bool is_kept;
 };
 
@@ -330,15 +329,16 @@ static const char *find_damage(int directory_fd, const struct backup_files *file
 	return NULL;
 }
 
-static bool is_intact(const struct retention *retention, struct old_backup *backup)
+/* Marks a backup as kept, and returns true if it is intact. */
+static bool keep_backup(const struct retention *retention, struct old_backup *backup)
 {
-	if (backup->state == UNCHECKED) {
+	if (!backup->is_kept) {
 		auto_close int fd = open_backup(retention, backup->name);
 
 		backup->damaged_file = find_damage(fd, &backup->files);
-		backup->state = backup->damaged_file ? DAMAGED : INTACT;
+		backup->is_kept = true;
 	}
-	return backup->state == INTACT;
+	return !backup->damaged_file;
 }
 
 /*
@@ -400,16 +400,12 @@ static void mark_newest(
 	long found = 0;
 
 	qsort(backups, (size_t)count, sizeof(*backups), compare_sequences);
-	for (int i = 0; i < count && found < wanted && backups[i].sequence; i++) {
-		backups[i].is_kept = true;
-		found += is_intact(retention, &backups[i]);
-	}
+	for (int i = 0; i < count && found < wanted && backups[i].sequence; i++)
+		found += keep_backup(retention, &backups[i]);
 	found = 0;
 	qsort(backups, (size_t)count, sizeof(*backups), compare_times);
-	for (int i = 0; i < count && found < wanted; i++) {
-		backups[i].is_kept = true;
-		found += is_intact(retention, &backups[i]);
-	}
+	for (int i = 0; i < count && found < wanted; i++)
+		found += keep_backup(retention, &backups[i]);
 }
 
 /* A VM on another host may have written to an image, which is then the only copy of that data. */
@@ -530,7 +526,7 @@ enum exit_code backup_remove_expired(
 	for (int i = 0; i < count; i++) {
 		const struct old_backup *backup = &backups[i];
 
-		if (backup->state == DAMAGED)
+		if (backup->damaged_file)
 			cli_report(series->guest,
 				"%s does not count as a backup, because its file '%s' is missing or changed",
 				backup->name, backup->damaged_file);

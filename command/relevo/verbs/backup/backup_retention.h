@@ -21,7 +21,7 @@ struct backup_series {
 	int target_fd;
 	const char *target; /* the path of that directory */
 	const char *guest, *uuid;
-	const char *identity; /* see backup_identity(); NULL until the disks are copied */
+	const char *identity; /* as in the manifest; NULL until the disks are copied */
 };
 
 /* The sequence number of the next backup. */

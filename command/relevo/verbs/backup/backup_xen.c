@@ -56,18 +56,9 @@ static void read_resource(struct xen_backup *xen, const xmlNode *cib)
 	if (!primitive)
 		return;
 	xen->primitive = primitive;
-	xen->resource = xml_get(primitive, "id");
 	xen->uri = hypervisor_resource_uri(primitive);
 	xen->uuid = copy_lower_case(cib_parameter(primitive, "uuid"));
 	xen->file = hypervisor_resource_file(primitive);
-	xen->is_local = allow_list_local_host(primitive);
-}
-
-static void read_peers(struct xen_backup *xen, const xmlNode *cib)
-{
-	cib_each_node (node, cib)
-		if (!host_name_equal(xml_get(node, "uname"), session_self()))
-			words_add(&xen->peers, xml_get(node, "uname"));
 }
 
 static enum exit_code read_cluster(struct xen_backup *xen)
@@ -81,7 +72,9 @@ static enum exit_code read_cluster(struct xen_backup *xen)
 			"cannot tell whether other hosts share the disks of guest '%s': %s",
 			xen->guest, session_why());
 	read_resource(xen, cib);
-	read_peers(xen, cib);
+	cib_each_node (node, cib)
+		if (!host_name_equal(xml_get(node, "uname"), session_self()))
+			words_add(&xen->peers, xml_get(node, "uname"));
 	return EXIT_OK;
 }
 
@@ -96,12 +89,12 @@ static const char *find_activity(const struct xen_backup *xen)
 	if (r != 0)
 		return r < 0 ? arena_printf("Xen does not answer: %s", strerror(-r))
 			     : "it was started";
-	if (!xen->resource)
+	if (!xen->primitive)
 		return NULL;
 	status = session_monitor();
 	if (!status)
 		return session_why();
-	return status_stays_stopped(monitor_status(status), xen->resource)
+	return status_stays_stopped(monitor_status(status), xml_get(xen->primitive, "id"))
 		       ? NULL
 		       : "the cluster runs it, or is about to start it";
 }
@@ -274,7 +267,8 @@ static enum exit_code plan_snapshots(struct xen_backup *xen, long long size)
 	char why[REASON_MAX];
 
 	backup_snapshots_remove_old(storage_this_host(), storage_this_host());
-	if (backup_snapshots_plan(snapshots, xen->is_local, size, why) < 0)
+	if (backup_snapshots_plan(snapshots,
+		    xen->primitive && allow_list_local_host(xen->primitive), size, why) < 0)
 		return cli_error(0, NULL, "cannot back up guest '%s': %s", xen->guest, why);
 	for (int i = 0; i < snapshots->devices.count; i++) {
 		const char *group = snapshots->snapshot[i].group;
@@ -331,13 +325,13 @@ static enum exit_code check_complete(const struct xen_backup *xen)
 	session_within(ASK_TIMEOUT_MS + cli_options.timeout);
 	xmlDoc *cib;
 
-	if (!xen->resource || xen->is_running)
+	if (!xen->primitive || xen->is_running)
 		return EXIT_OK;
 	cib = session_cib();
 	if (!cib)
 		return cli_error(0, "wait until it answers", "cannot back up guest '%s': %s",
 			xen->guest, session_why());
-	if (!incomplete_disks_list(xmlDocGetRootElement(cib), xen->resource).count)
+	if (!incomplete_disks_list(xmlDocGetRootElement(cib), xml_get(xen->primitive, "id")).count)
 		return EXIT_OK;
 	return cli_error(0, "relevo status shows how to finish it",
 		"cannot back up guest '%s': a restore or a rollback has partly overwritten its disks",

@@ -17,9 +17,7 @@ struct xen_backup {
 	bool is_running;
 
 	const xmlNode *primitive;    /* its resource, or NULL */
-	const char *resource;        /* its id in the cluster, or NULL */
 	const char *file;            /* the resource's definition, or "" */
-	bool is_local;               /* it has no failover by intent */
 	struct words peers;          /* the cluster's other nodes */
 	struct words managed_groups; /* shared volume groups, and those of LVM resources */
 
