@@ -30,7 +30,6 @@
 #include "verbs/restore/restore_restic.h"
 #include "verbs/restore/restore_targets.h"
 #include "verbs/restore/restore_use.h"
-#include "verbs/restore/restore_volumes.h"
 #include "verbs/subcommands.h"
 
 /* In the record of a restore that adds the VM to the cluster. */
@@ -88,30 +87,12 @@ static const struct param rows[] = {
 	{ .more = common_options },
 };
 
-static struct vm_reference *find_disk(struct restore *restore, const char *word, size_t length)
-{
-	for (int i = 0; i < restore->guest.count; i++)
-		if (strlen(restore->guest.disks[i].target) == length &&
-			memcmp(restore->guest.disks[i].target, word, length) == 0)
-			return &restore->guest.disks[i];
-	return NULL;
-}
-
-/* The hint lists the disks that the backup has. */
-static enum exit_code refuse_disk(const struct restore *restore, const char *word)
-{
-	char hint[NAME_LIST_MAX] = "";
-
-	for (int i = 0; i < restore->guest.count; i++)
-		name_list_add(hint, "it has ", restore->guest.disks[i].target);
-	return cli_error(0, *hint ? hint : NULL, "the backup has no disk for '%s'", word);
-}
-
 /* Parses an operand such as "vda=/dev/vg/copy". */
 static enum exit_code parse_disk_place(struct restore *restore, const char *word)
 {
 	const char *place = strchr(word, '=');
-	struct vm_reference *disk = place ? find_disk(restore, word, (size_t)(place - word)) : NULL;
+	struct vm_reference *disk = NULL;
+	char hint[NAME_LIST_MAX] = "";
 	struct stat info;
 	bool is_block;
 
@@ -120,8 +101,15 @@ static enum exit_code parse_disk_place(struct restore *restore, const char *word
 	if (!place || place[1] != '/' || strlen(place) > PATH_MAX)
 		return cli_error(0, "such as vda=/srv/guests/copy.qcow2",
 			"'%s' is not DISK=PLACE with an absolute path", word);
+	for (int i = 0; i < restore->guest.count && !disk; i++) {
+		const char *target = restore->guest.disks[i].target;
+
+		if (strcmp(target, arena_printf("%.*s", (int)(place - word), word)) == 0)
+			disk = &restore->guest.disks[i];
+		name_list_add(hint, "it has ", target);
+	}
 	if (!disk)
-		return refuse_disk(restore, word);
+		return cli_error(0, *hint ? hint : NULL, "the backup has no disk for '%s'", word);
 	words_add(&restore->named, disk->target);
 	is_block = stat(place + 1, &info) == 0 && S_ISBLK(info.st_mode);
 	guest_xml_move_disk(disk, place + 1,

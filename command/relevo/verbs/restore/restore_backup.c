@@ -67,6 +67,7 @@ enum exit_code restore_read_backup(struct restore *restore, const char *director
 		return cli_error(errno, "name the directory that relevo backup has printed",
 			"'%s' is not a backup: cannot read '%s'", directory, path);
 	backup_files_read(directory_fd, &restore->files);
+	backup_manifest_read(directory_fd, &restore->manifest);
 	if (restore->files.drives > GUEST_XML_DISKS)
 		return cli_error(0, "copy the images with qemu-img convert",
 			"the backup '%s' has %d drives, and the limit is %d", directory,

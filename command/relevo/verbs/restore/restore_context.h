@@ -10,6 +10,7 @@
 #include "guest/storage_users.h"
 #include "relocate/disk_rewrite.h"
 #include "storage/backups/backup_files.h"
+#include "storage/backups/backup_manifest.h"
 #include "storage/overwrite_proof.h"
 
 struct restore {
@@ -17,6 +18,7 @@ struct restore {
 	const char *text; /* the domain XML in the backup */
 	size_t size;
 	struct backup_files files;
+	struct backup_manifest manifest;
 	struct words omitted, omitted_paths; /* its writable disks without an image */
 	struct words named;                  /* the disks whose place the user has given */
 	struct guest_xml requested; /* the VM according to the backup and the command line */

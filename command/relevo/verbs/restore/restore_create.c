@@ -5,7 +5,6 @@
  */
 #include "verbs/restore/restore_create.h"
 
-#include <fcntl.h>
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
@@ -18,7 +17,6 @@
 #include "guest/storage_users.h"
 #include "remote/disk_places.h"
 #include "storage/backups/backup_files.h"
-#include "storage/backups/backup_manifest.h"
 #include "storage/storage.h"
 
 struct create_options create_options;
@@ -41,15 +39,6 @@ static bool was_interrupted(const struct restore *restore)
 
 	return text && strstr(text, GUEST_UNFINISHED) && strstr(text, restore->requested.uuid) &&
 	       access(arena_printf(RESTORE_WORKSPACE "%s", restore->guest.name), F_OK) == 0;
-}
-
-static struct backup_manifest read_manifest(const struct restore *restore)
-{
-	auto_close int directory_fd = open(restore->directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	struct backup_manifest manifest;
-
-	backup_manifest_read(directory_fd, &manifest);
-	return manifest;
 }
 
 /* The directory of the VM's first disk, if all its disks were files whose directories this host
@@ -102,10 +91,10 @@ bool restore_create_is_needed(const struct restore *restore)
 	}
 	if (was_interrupted(restore))
 		return true;
-	return !restore->present && (restore_create_has_options() || is_on_drbd ||
-					    (read_manifest(restore).is_clustered &&
-						    !(restore->replace && has_old_disk) &&
-						    !stays_outside_cluster(restore)));
+	return !restore->present &&
+	       (restore_create_has_options() || is_on_drbd ||
+		       (restore->manifest.is_clustered && !(restore->replace && has_old_disk) &&
+			       !stays_outside_cluster(restore)));
 }
 
 /* relevo add looks for these beside the definition. Returns 0 or -errno. */
@@ -188,7 +177,7 @@ enum exit_code restore_create_guest(const struct restore *restore)
 	const char *name = restore->guest.name,
 		   *directory = arena_printf(RESTORE_WORKSPACE "%s", name);
 	const char *file = arena_printf("%s/guest.xml", directory);
-	const char *address = read_manifest(restore).address;
+	const char *address = restore->manifest.address;
 	const char *old_directory = find_old_directory(restore);
 	/* It overwrites nothing, so there is nothing to confirm. */
 	struct words *argv = words_split("relevo add --no-start --yes");

@@ -10,12 +10,19 @@
 #include "cluster/node_status.h"
 #include "cluster/resource_status.h"
 #include "cluster/session.h"
+#include "drbd/device_writer.h"
 #include "guest/guest_xml.h"
 #include "guest/hypervisor.h"
+#include "guest/shared_volumes.h"
 #include "guest/storage_users.h"
 #include "guest/xen.h"
+#include "storage/storage.h"
+#include "storage/vm_hold.h"
 #include "verbs/restore/restore_context.h"
+#include "verbs/restore/restore_match.h"
 #include "verbs/restore/restore_targets.h"
+
+#define LVM_TIMEOUT_MS 60000
 
 /* 0 for another VM. The UUID counts more than the name, which a VM may have changed. */
 static int rank_user(const struct restore *restore, const struct storage_user *user)
@@ -139,15 +146,25 @@ static enum exit_code restore_xen_check_stopped(const struct restore *restore)
 		"guest '%s' runs as Xen domain %d", guest->name, found.id);
 }
 
+/* Asks a helper about a domain: by UUID, or by name if `uuid` is empty. Reports a failure. */
+static enum exit_code ask_libvirt(const struct restore *restore, const char *helper,
+	const char *action, const char *uuid, const char *name, struct answer *ret)
+{
+	const char *fields[] = { action, restore->hypervisor->uri, uuid, name, NULL };
+
+	if (helper_ask(helper, fields, NULL, session_deadline(), ret) < 0)
+		return cli_error(0, NULL, "cannot ask libvirt for guest '%s': %s",
+			*name ? name : uuid, ret->text);
+	return EXIT_OK;
+}
+
 static enum exit_code check_stopped(const struct restore *restore)
 {
 	const char *name = restore->guest.name;
-	const char *fields[] = { "look", restore->hypervisor->uri, "", name, NULL };
 	struct answer answer;
 
-	if (helper_ask("backup", fields, NULL, session_deadline(), &answer) < 0)
-		return cli_error(
-			0, NULL, "cannot ask libvirt for guest '%s': %s", name, answer.text);
+	if (ask_libvirt(restore, "backup", "look", "", name, &answer) != EXIT_OK)
+		return EXIT_REFUSED;
 	if (strcmp(answer.text, "running") == 0)
 		return cli_error(0, "shut it down, or restore it under another --name",
 			"guest '%s' runs", name);
@@ -158,49 +175,33 @@ static enum exit_code check_stopped(const struct restore *restore)
 	return EXIT_OK;
 }
 
-/*
- * Finds a libvirt domain by UUID, or by name if `uuid` is empty. Both results are "" without one.
- */
-static enum exit_code identify_domain(const struct restore *restore, const char *uuid,
-	const char *name, struct answer *answer, const char **ret_name, const char **ret_uuid)
-{
-	const char *fields[] = { "identify", restore->hypervisor->uri, uuid, name, NULL };
-	char *tab;
-
-	if (helper_ask("virt", fields, NULL, session_deadline(), answer) < 0)
-		return cli_error(0, NULL, "cannot ask libvirt for guest '%s': %s",
-			*name ? name : uuid, answer->text);
-	tab = strchr(answer->text, '\t');
-	*ret_name = tab ? answer->text : "";
-	*ret_uuid = tab ? tab + 1 : "";
-	if (tab)
-		*tab = '\0';
-	return EXIT_OK;
-}
-
 /* Without this check, libvirt would refuse the definition only after the disks were written. */
 static enum exit_code check_identity(const struct restore *restore)
 {
 	static const char hint[] = "undefine that one, or restore it under another --name";
 	const struct guest_xml *guest = &restore->guest;
-	const char *name, *uuid;
-	struct answer answer;
-	enum exit_code code;
+	struct answer answer; /* the name, a tab and the UUID, if there is such a domain */
+	char *tab;
 
 	if (restore->is_clustered)
 		return EXIT_OK;
-	code = identify_domain(restore, "", guest->name, &answer, &name, &uuid);
-	if (code == EXIT_OK && *uuid && strcasecmp(uuid, guest->uuid) != 0)
+	if (ask_libvirt(restore, "virt", "identify", "", guest->name, &answer) != EXIT_OK)
+		return EXIT_REFUSED;
+	tab = strchr(answer.text, '\t');
+	if (tab && tab[1] && strcasecmp(tab + 1, guest->uuid) != 0)
 		return cli_error(0, hint,
 			"cannot restore guest '%s': libvirt has another guest of this name, with UUID %s",
-			guest->name, uuid);
-	if (code == EXIT_OK)
-		code = identify_domain(restore, guest->uuid, "", &answer, &name, &uuid);
-	if (code == EXIT_OK && *name && strcmp(name, guest->name) != 0)
+			guest->name, tab + 1);
+	if (ask_libvirt(restore, "virt", "identify", guest->uuid, "", &answer) != EXIT_OK)
+		return EXIT_REFUSED;
+	tab = strchr(answer.text, '\t');
+	if (tab)
+		*tab = '\0';
+	if (tab && *answer.text && strcmp(answer.text, guest->name) != 0)
 		return cli_error(0, hint,
 			"cannot restore guest '%s': libvirt has a guest '%s' with the same UUID",
-			guest->name, name);
-	return code;
+			guest->name, answer.text);
+	return EXIT_OK;
 }
 
 /*
@@ -241,4 +242,62 @@ enum exit_code restore_check_use(struct restore *restore)
 	if (code == EXIT_OK)
 		code = check_identity(restore);
 	return code == EXIT_OK ? check_disk_paths(restore) : code;
+}
+
+/*
+ * The LVM tag of a volume names the VM that owns it. An inactive volume has no device, so a file
+ * would be created under its name.
+ */
+static enum exit_code check_target(const struct restore *restore, const struct vm_reference *disk)
+{
+	const char *own = restore->is_clustered ? restore->present->uuid : restore->guest.uuid;
+	const char *hint = arena_printf("%s=PLACE restores it elsewhere", disk->target);
+	struct deadline deadline = deadline_in(LVM_TIMEOUT_MS);
+	char uuid[37], why[REASON_MAX];
+
+	if (!storage_is_device(disk->path) || storage_is_replicated(disk->path) ||
+		strncmp(disk->path, "/dev/shm/", strlen("/dev/shm/")) == 0)
+		return EXIT_OK;
+	if (shared_volumes_find_vm(disk->path, &deadline, uuid, why) < 0)
+		return cli_error(0, hint, "cannot tell whose volume '%s' is: %s", disk->path, why);
+	if (*uuid && strcmp(uuid, own) != 0)
+		return cli_error(0, hint,
+			"cannot restore disk '%s' to '%s': the volume belongs to the VM with UUID %s",
+			disk->target, disk->path, uuid);
+	if (!disk->is_block && strchr(disk->path + strlen("/dev/"), '/') &&
+		access(disk->path, F_OK) < 0)
+		return cli_error(0, hint,
+			"cannot restore disk '%s' to '%s': there is no such device", disk->target,
+			disk->path);
+	return EXIT_OK;
+}
+
+enum exit_code restore_hold_volumes(struct restore *restore)
+{
+	struct vm_hold hold;
+	struct words places = { 0 };
+	enum exit_code code = EXIT_OK;
+
+	restore->is_held = false;
+	for (int i = 0; code == EXIT_OK && i < restore->guest.count; i++)
+		code = check_target(restore, &restore->guest.disks[i]);
+	if (code != EXIT_OK || !restore->is_clustered)
+		return code;
+	hold = (struct vm_hold){ .primitive =
+					 cib_find_primitive(restore->users.cib, restore->resource),
+		.name = restore->guest.name,
+		.uuid = restore->present->uuid,
+		.user = restore->present,
+		.writes = restore_list_own_disks(restore).count > 0 };
+	for (int i = 0; i < restore->guest.count; i++)
+		words_add(&places, restore->guest.disks[i].path);
+	if (restore->must_stop)
+		return restore->runs ? vm_hold_check(&hold, &places) : EXIT_OK;
+	for (int i = 0; i < restore->guest.count; i++)
+		if (restore_find_disk_at(restore, restore->guest.disks[i].path))
+			device_writer_claim(restore->guest.disks[i].path);
+	if (!disk_rewrite_needs_marks(&restore->rewrite) && vm_hold_can_be_omitted(&hold))
+		return EXIT_OK;
+	restore->is_held = true;
+	return vm_hold_begin(&hold);
 }

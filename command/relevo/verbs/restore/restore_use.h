@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Checks that nothing uses the VM that is being restored. */
+/* Checks that nothing uses the VM that is being restored, and keeps it so. */
 #ifndef RELEVO_RESTORE_USE_H
 #define RELEVO_RESTORE_USE_H
 
@@ -14,5 +14,12 @@ void restore_find_guest(struct restore *restore);
  * another domain, or if its disks have moved.
  */
 enum exit_code restore_check_use(struct restore *restore);
+
+/*
+ * Refuses targets that are another VM's volumes. Bans a stopped VM of the cluster from all nodes,
+ * activates its volumes and promotes its replicas. That is undone by volume_hold_end(), or else
+ * when this process ends in any way.
+ */
+enum exit_code restore_hold_volumes(struct restore *restore);
 
 #endif
