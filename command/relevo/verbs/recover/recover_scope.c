@@ -49,10 +49,10 @@ static void add_user(struct scope *scope, int number, bool is_listed[])
 	const struct cluster_service *service = &scope->cluster->service[number];
 
 	is_listed[number] = true;
-	scope->user[scope->users++] = service;
+	arena_append(scope->user, scope->users, service);
 	for (int i = 0; i < service->mirrors; i++)
 		if (!contains_mirror(scope->mirror, scope->mirrors, service->mirror[i]))
-			scope->mirror[scope->mirrors++] = service->mirror[i];
+			arena_append(scope->mirror, scope->mirrors, service->mirror[i]);
 }
 
 static void add_dependents(
@@ -65,23 +65,19 @@ static void add_dependents(
 			!constraints_need(service->resource, needed->resource))
 			continue;
 		is_listed[i] = true;
-		scope->dependent[scope->dependents++] = service;
+		arena_append(scope->dependent, scope->dependents, service);
 	}
 }
 
 bool scope_find(struct scope *ret, const struct cluster_state *cluster, const char *name)
 {
-	size_t services = (size_t)cluster->services;
 	int named = find_service(cluster, name);
 	bool *is_listed;
 
 	if (named < 0)
 		return false;
-	is_listed = arena_alloc(services * sizeof(*is_listed));
-	*ret = (struct scope){ .cluster = cluster,
-		.mirror = arena_alloc(services * sizeof(*ret->mirror)),
-		.user = arena_alloc(services * sizeof(const struct cluster_service *)),
-		.dependent = arena_alloc(services * sizeof(const struct cluster_service *)) };
+	is_listed = arena_alloc((size_t)cluster->services * sizeof(*is_listed));
+	*ret = (struct scope){ .cluster = cluster };
 	add_user(ret, named, is_listed);
 	for (int i = 0; i < ret->mirrors; i++)
 		for (int j = 0; j < cluster->services; j++)

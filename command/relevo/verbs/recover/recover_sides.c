@@ -138,9 +138,8 @@ static const char *describe_activity(const struct side *side, const struct clust
 	return side_is_active(side, service) ? "is partly active" : "is stopped";
 }
 
-static void print_side(const struct side *side, const struct scope *scope, FILE *to)
+void side_print(const struct side *side, const struct scope *scope, FILE *to)
 {
-
 	for (int i = 0; i < scope->users; i++)
 		cli_print_line(to, "%s: %s %s here", side->host, scope->user[i]->name,
 			describe_activity(side, scope->user[i]));
@@ -156,10 +155,4 @@ static void print_side(const struct side *side, const struct scope *scope, FILE 
 				replica->is_primary ? "Primary, " : "",
 				drbd_disk_name(replica->disk));
 	}
-}
-
-void sides_print(const struct side sides[2], const struct scope *scope, FILE *to)
-{
-	for (int i = 0; i < 2; i++)
-		print_side(&sides[i], scope, to);
 }

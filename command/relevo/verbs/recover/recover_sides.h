@@ -39,7 +39,7 @@ bool side_is_active(const struct side *side, const struct cluster_service *servi
  */
 int sides_find_used(const struct side sides[2], const struct scope *scope);
 
-/* Prints what runs on each side, and what each side would lose. */
-void sides_print(const struct side sides[2], const struct scope *scope, FILE *to);
+/* Prints what runs on a side, and what it would lose. */
+void side_print(const struct side *side, const struct scope *scope, FILE *to);
 
 #endif

@@ -140,7 +140,8 @@ static enum exit_code plan_discard(struct recovery *recovery, const char *keep)
 		return cli_error(0, "relevo status shows that after the next monitor",
 			"nothing was done: the replicas of '%s' are connected again",
 			recovery->scope.user[0]->name);
-	sides_print(recovery->sides, &recovery->scope, summary_stream());
+	for (int i = 0; i < 2; i++)
+		side_print(&recovery->sides[i], &recovery->scope, summary_stream());
 	if (choose_side(recovery, earlier, keep) != EXIT_OK ||
 		recovery_prove_kept(recovery) != EXIT_OK ||
 		check_earlier_choice(recovery, earlier) != EXIT_OK ||

@@ -210,7 +210,7 @@ int compare_volume(struct comparison *comparison, long long size)
 	int r = 0;
 
 	if (!work)
-		return -ENOMEM;
+		abort();
 	work->comparison = comparison;
 	for (long long offset = 0; offset < size && r == 0 && !comparison->is_partial;
 		offset += (long long)BATCH_REGIONS * CHECKSUM_REGION_MAX)

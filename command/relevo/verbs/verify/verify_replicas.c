@@ -240,7 +240,6 @@ int replicas_compare(struct replicas *replicas, struct comparison *ret)
 	*ret = (struct comparison){
 		.read = read_regions, .pause = pause_between_reads, .data = &reader
 	};
-	snprintf(replicas->why, sizeof(replicas->why), "%s", strerror(ENOMEM));
 	for (; reader.volume < replicas->volumes && r == 0; reader.volume++)
 		r = compare_volume(ret, replicas->size[reader.volume]);
 	ret->data = NULL;
