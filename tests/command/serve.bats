@@ -43,6 +43,20 @@ FILE=/etc/relevo/www.cfg
 	run -1 grep www cib.xml
 }
 
+@test "a host that a service leaves keeps the files if the hosts share /etc/relevo" {
+	with_hosts 2
+	rmdir kvm-02
+	ln -s /etc/relevo kvm-02
+	export ETC_TYPE=nfs
+	make_certificate one
+	relevo serve "${WWW[@]}" --certificate=one.pem --yes
+	run -0 relevo change www hosts=kvm-01 --yes
+	[[ -e $FILE && -e /etc/relevo/www.pem ]]
+	has "$output" "$FILE stays on kvm-02"
+	relevo remove www --yes
+	[ -z "$(ls kvm-01/)" ]
+}
+
 @test "additions on one host reach all hosts, and outlive a change and the removal" {
 	with_hosts 2 web1=192.0.2.151
 	relevo serve "${WWW[@]}" --yes
@@ -411,13 +425,12 @@ is_rolled_back() { # REASON VERB ARGUMENT...
 	run plan leave kvm-03
 	umount -l /usr/libexec/relevo/votes
 	rm /etc/corosync/corosync.conf
-	[ "$(awk '/^# on / { host = $3 } /^relevo_remove_own_certificates / { print host, $2 }' plan)" = 'kvm-03 /etc/relevo/www.pem' ]
+	[ "$(awk '/^# on / { host = $3 } /^relevo_unless_shared relevo_remove_certificates / { print host, $3 }' plan)" = 'kvm-03 /etc/relevo/www.pem' ]
 	cat "$TESTS"/../command/relevo/remote/scripts/{step,facts,balancer}.sh >library.sh
-	run -0 sh -ec '. ./library.sh; relevo_remove_own_certificates /etc/relevo/www.pem' # stat says NFS
-	has "$output" 'other hosts may share them'
+	ETC_TYPE=nfs run -0 sh -ec '. ./library.sh; relevo_unless_shared relevo_remove_certificates /etc/relevo/www.pem'
+	has "$output" 'other hosts may share it'
 	[[ -e kvm-01/www.pem && -e kvm-01/www.certs/01.pem ]]
-	stand_in stat 'echo xfs'
-	sh -ec '. ./library.sh; relevo_remove_own_certificates /etc/relevo/www.pem'
+	sh -ec '. ./library.sh; relevo_unless_shared relevo_remove_certificates /etc/relevo/www.pem'
 	[ "$(ls kvm-01/)" = www.cfg ]
 }
 

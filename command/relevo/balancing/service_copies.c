@@ -382,7 +382,8 @@ enum exit_code service_plan_copies(struct service *service, struct plan *plan)
 }
 
 /* The hosts that keep the service have got the additions of an intact file. */
-static struct commands remove_file(struct service *service, const struct service_host *host)
+static struct commands remove_file(
+	struct service *service, const struct service_host *host, const struct words *guard)
 {
 	enum service_file_state state = host->file.state;
 
@@ -397,13 +398,14 @@ static struct commands remove_file(struct service *service, const struct service
 	if (state == SERVICE_FILE_INTACT &&
 		(service->settings.value[SERVICE_TO] ||
 			service_additions_are_empty(&host->file.additions)))
-		return shell_command("relevo_remove_marked %s %s", service->path,
+		return shell_command("%p relevo_remove_marked %s %s", guard, service->path,
 			arena_printf("# relevo service %s ", service->name));
 	words_add(&service->notes, arena_printf("your lines are kept on %s in %s.replaced",
 					   host->name, service->path));
-	return shell_command("relevo_keep_replaced %s", service->path);
+	return shell_command("%p relevo_keep_replaced %s", guard, service->path);
 }
 
+/* A host that a balancer leaves may share /etc/relevo with the hosts that keep it. */
 void service_plan_cleanup(struct service *service, struct plan *plan)
 {
 	const char *const *value = service->settings.value;
@@ -411,12 +413,19 @@ void service_plan_cleanup(struct service *service, struct plan *plan)
 	for (int i = 0; i < service->queried; i++) {
 		const struct service_host *host = &service->host[i];
 		bool stays = value[SERVICE_TO] && i < service->hosts.count;
-		struct commands run = stays ? (struct commands){ 0 } : remove_file(service, host);
+		const struct words *guard =
+			words_split(value[SERVICE_TO] && !stays ? "relevo_unless_shared" : "");
+		struct commands run =
+			stays ? (struct commands){ 0 } : remove_file(service, host, guard);
 
 		if (!(stays && value[SERVICE_TLS]) &&
 			is_own_certificate(service, host->certificate))
-			shell_add(&run, "relevo_remove_certificates %s", service->certificate_path);
-		if (run.text)
-			plan_add_commands(plan, host->name, run)->no_rollback = true;
+			shell_add(&run, "%p relevo_remove_certificates %s", guard,
+				service->certificate_path);
+		if (run.text) {
+			struct plan_step *step = plan_add_commands(plan, host->name, run);
+
+			step->no_rollback = step->shows_output = true;
+		}
 	}
 }

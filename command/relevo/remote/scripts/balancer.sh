@@ -96,17 +96,18 @@ relevo_remove_certificates() (
 	rmdir "${1%.pem}.certs" 2>/dev/null || :
 )
 
-# CERTIFICATE: the same, unless other hosts may have these very files, by their mounts or this host's exports.
-relevo_remove_own_certificates() (
+# REMOVER FILE ARGUMENT...: runs that, unless other hosts may have this very file or its further
+# certificates, by their mounts or this host's exports.
+relevo_unless_shared() (
 	kept=
-	for file in "$1" "${1%.pem}.certs"; do
+	for file in "$2" "${2%.pem}.certs"; do
 		[ -e "$file" ] || continue
 		if [ "$(relevo_classify_type "$(stat -f -c %T "$file")")" != local ] || grep -qs ^/ /var/lib/nfs/etab; then
-			echo "warning: the keys in $file stay on $(uname -n), because other hosts may share them (if they do not, delete them)"
+			echo "warning: $file stays on $(uname -n), because other hosts may share it (if they do not, delete it)"
 			kept=yes
 		fi
 	done
-	[ -n "$kept" ] || relevo_remove_certificates "$1"
+	[ -n "$kept" ] || "$@"
 )
 
 # COMMAND...: runs it with the variables that the agent gives to HAProxy.

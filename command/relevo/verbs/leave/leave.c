@@ -534,7 +534,8 @@ static void plan_leaving_host(struct leave *leave)
 	served_each (service, xmlDocGetRootElement(leave->cib))
 		add_step(leave, leave->name,
 			shell_command(
-				"relevo_remove_own_certificates " SERVED_CERTIFICATE, service.name))
+				"relevo_unless_shared relevo_remove_certificates " SERVED_CERTIFICATE,
+				service.name))
 			->shows_output = true;
 	if (leave->has_watchdog) {
 		add_step(leave, leave->name, shell_command(WATCHDOG_HOST " disable"));
