@@ -20,6 +20,7 @@ with_hosts() { # NODES [VM[=ADDRESS]...]
 		'"$HIDE_LIBVIRT"'
 		exec unshare -mu sh -c "echo $2 >/proc/sys/kernel/hostname; $hide mount --bind '"$WORK"'/$2 /etc/relevo; $3"'
 	stand_in stat 'case $* in -f*/etc/relevo/*) echo "${ETC_TYPE-xfs}" ;; -f*) echo nfs ;; *) exec /usr/bin/stat "$@" ;; esac'
+	stand_in attrd_updater 'case $* in *--delete) ;; *) exit 78 ;; esac'
 	stand_in crm_node 'case $1 in --quorum) echo 1 ;; *) uname -n ;; esac'
 	stand_in crm_attribute "CIB_file=$WORK/cib.xml exec /usr/sbin/crm_attribute \"\$@\""
 	stand_in crm_resource 'case $* in

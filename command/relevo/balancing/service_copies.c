@@ -9,6 +9,7 @@
 #include "balancing/service_trial.h"
 #include "base/state.h"
 #include "cli/common.h"
+#include "remote/cleanup_steps.h"
 #include "remote/plan_run.h"
 #include "remote/shell.h"
 
@@ -334,11 +335,17 @@ static enum exit_code check_unused_certificate(const struct service *service, co
 /* After a start without the file, or one that was rolled back, the cluster would not try again. */
 static void plan_forgetting(const struct service *service, struct plan *plan)
 {
-	for (int i = 0; i < service->hosts.count; i++)
-		if (!service->host[i].text || !runs_balancer(service, service->host[i].name))
-			plan_add_step(plan, plan->self,
-				"crm_resource --quiet --cleanup --resource %s --node %s",
-				xml_get(service->present.balancer, "id"), service->host[i].name);
+	const char *id = xml_get(service->present.balancer, "id");
+
+	for (int i = 0; i < service->hosts.count; i++) {
+		const struct service_host *host = &service->host[i];
+		struct commands run =
+			cleanup_failures(service->cluster->cib, words_split(id), host->name);
+
+		shell_append(&run, cleanup_retry(id, host->name, "start"));
+		if (!host->text || !runs_balancer(service, host->name))
+			plan_add_commands(plan, plan->self, run);
+	}
 }
 
 enum exit_code service_plan_copies(struct service *service, struct plan *plan)
