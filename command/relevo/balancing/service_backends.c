@@ -8,27 +8,22 @@
 
 #include "balancing/served.h"
 #include "cli/common.h"
+#include "cli/session_scope.h"
 
-static bool selects(const struct service_target *target, const char *vm)
+static bool selects(struct service_target target, const char *vm)
 {
-	return target->kind != TARGET_ADDRESS && fnmatch(target->host, vm, 0) == 0;
+	return target.kind != TARGET_ADDRESS && fnmatch(target.host, vm, 0) == 0;
 }
 
-/* Without the arena, because relevo status --watch calls it without end. */
+/* The list is the CIB's text, which no parser has checked. */
 bool backends_select(const char *targets, const char *vm)
 {
-	while (*targets) {
-		size_t length = strcspn(targets, ",");
-		const char *colon = memrchr(targets, ':', length);
-		auto_free char *host = strndup(targets, colon ? (size_t)(colon - targets) : 0);
+	session_round();
+	const struct words *items = words_split_list(targets);
 
-		if (!host)
-			abort();
-		/* No id begins with a digit, so only an IPv6 address could match by accident. */
-		if (!strchr(host, ':') && fnmatch(host, vm, 0) == 0)
+	for (int i = 0; i < items->count; i++)
+		if (strchr(items->word[i], ':') && selects(service_target(items->word[i]), vm))
 			return true;
-		targets += length + (targets[length] == ',');
-	}
 	return false;
 }
 
@@ -79,7 +74,7 @@ static bool add_vms(struct backends *list, const xmlNode *cib, const struct serv
 	cib_each_primitive (vm, cib) {
 		const char *id = xml_get(vm, "id"), *address;
 
-		if (cib_kind(vm) != KIND_GUEST || !selects(target, id))
+		if (cib_kind(vm) != KIND_GUEST || !selects(*target, id))
 			continue;
 		has_match = true;
 		if (leaving && strcmp(id, leaving) == 0)

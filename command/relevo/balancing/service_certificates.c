@@ -8,8 +8,6 @@
 #define NAMES_SHOWN      8
 #define DELIBERATE       "if you mean it, also write certificate=-%s"
 
-#define add_note(service, ...) words_add(&(service)->notes, arena_printf(__VA_ARGS__))
-
 enum exit_code service_set_certificate(struct service *service, const char *value)
 {
 	struct certificate_changes *changes = &service->certificate_changes;
@@ -270,7 +268,7 @@ static enum exit_code check_successors(struct service *service, const struct cer
 			return EXIT_REFUSED;
 		if (stays && one->names.count && !count_names(one, &new->names) &&
 			list_inherited(one, new, removed).count == one->names.count)
-			add_note(service,
+			service_note(service,
 				"%s keeps its own certificate, although the new one covers it (certificate=-%s removes that)",
 				first_name(one), words_join(&one->names, ","));
 	}
@@ -299,7 +297,7 @@ static enum exit_code check_names(
 			"'%s' would have no certificate for %s", service->name,
 			words_summarize(&lost, NAMES_SHOWN));
 	if (lost.count)
-		add_note(service, "warning: it no longer has a certificate for %s",
+		service_note(service, "warning: it no longer has a certificate for %s",
 			words_summarize(&lost, NAMES_SHOWN));
 	return EXIT_OK;
 }
@@ -310,17 +308,17 @@ static void describe_certificate(
 	bool is_known = is_self_signed(one);
 
 	if (!one->dates.ends) {
-		add_note(service,
+		service_note(service,
 			"warning: openssl does not read the certificate, so its names, chain and expiry are not checked");
 		return;
 	}
-	add_note(service, "its new certificate is for %s, is issued by '%s', and expires on %s",
+	service_note(service, "its new certificate is for %s, is issued by '%s', and expires on %s",
 		words_summarize(&one->names, NAMES_SHOWN), one->issuer,
 		certificate_format_day(one->dates.ends));
 	for (int i = 0; i < old->count; i++)
 		is_known |= words_contain(&one->issuers, certificate_find_anchor(&old->each[i]));
 	if (!(is_known && certificate_is_intact(one)) && !certificate_is_trusted(one))
-		add_note(service,
+		service_note(service,
 			"warning: its chain ends at '%s', and this host does not accept it (for a public CA, give fullchain.pem)",
 			certificate_find_anchor(one));
 }

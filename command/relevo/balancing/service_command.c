@@ -17,9 +17,12 @@
 
 bool service_exists(const char *name)
 {
-	xmlDoc *cib = session_cib();
+	const xmlNode *cib = xmlDocGetRootElement(session_cib());
+	struct served service;
 
-	return cib && service_is_known(cib, name);
+	return cib &&
+	       (served_find(cib, name, &service) ||
+		       (service_is_interrupted(cib->doc, name) && !cib_find_primitive(cib, name)));
 }
 
 /* Spells each name as the cluster does. */
@@ -42,13 +45,11 @@ static enum exit_code find_nodes(const xmlNode *cib, const char *list, struct wo
 static enum exit_code sort_hosts(struct service *service)
 {
 	const char **value = &service->settings.value[SERVICE_HOSTS];
-	struct words named, sorted = { 0 };
+	struct words named, sorted;
 
 	if (find_nodes(service->cluster->cib, *value, &named) != EXIT_OK)
 		return EXIT_REFUSED;
-	cib_each_node (node, service->cluster->cib)
-		if (words_contain(&named, xml_get(node, "uname")))
-			words_add(&sorted, xml_get(node, "uname"));
+	sorted = service_select_nodes(service->cluster->cib, &named);
 	*value = words_join(&sorted, ",");
 	return EXIT_OK;
 }
@@ -135,10 +136,9 @@ static enum exit_code check_ports(struct service *service, const struct service_
 			"cannot serve '%s': clients of port %s would reach the backends of another port",
 			service->name, ports);
 	if (mix != PORTS_APART)
-		words_add(&service->notes,
-			arena_printf(
-				"warning: clients of port %s reach all backends, whatever port those have (%s)",
-				ports, hint));
+		service_note(service,
+			"warning: clients of port %s reach all backends, whatever port those have (%s)",
+			ports, hint);
 	return EXIT_OK;
 }
 
@@ -249,84 +249,72 @@ static enum exit_code check_same_settings(
 	return EXIT_OK;
 }
 
-static enum exit_code create(struct service *service, const struct words *options)
+static enum exit_code read_service(struct service *ret, const char *name)
 {
-	const struct service_cluster *cluster = service->cluster;
-	const char *zone = cib_zone(cib_node_by_name(cluster->cib, cluster->self));
-	const struct service_settings old = service->settings;
-	struct plan plan = service_new_plan(service);
-	bool is_new = !service->present.settings;
-	enum exit_code code;
+	struct service_cluster *cluster = arena_alloc(sizeof(*cluster));
+	enum exit_code code = service_cluster_read(cluster);
 
-	if (is_new && *zone)
-		service->settings.value[SERVICE_ZONE] = zone;
-	if (is_new)
-		plan.operation->cancel = "remove";
-	code = apply_words(service, options, &plan);
-	if (code == EXIT_OK && !is_new)
-		code = check_same_settings(service, &old);
-	if (code != EXIT_OK)
-		return code;
-	operation_warn_of_join(cluster->document);
-	return converge(service, &plan,
-		is_new ? arena_printf("runs. To undo: relevo remove %s", service->name)
-		       : "up to date");
-}
-
-static enum exit_code change(struct service *service, const struct words *changes)
-{
-	struct plan plan = service_new_plan(service);
-	enum exit_code code;
-
-	if (!service->present.settings)
-		return cli_error(
-			0, "relevo serve creates one", "there is no service '%s'", service->name);
-	code = apply_words(service, changes, &plan);
-	return code == EXIT_OK ? converge(service, &plan, "changed") : code;
-}
-
-static enum exit_code remove_service(struct service *service, const struct words *unused)
-{
-	const char *addresses = describe_list(service, SERVICE_ADDRESS);
-	struct plan plan = service_new_plan(service);
-	enum exit_code code =
-		service->present.settings ? service_plan_removal(service, &plan) : EXIT_OK;
-
-	(void)unused;
-	if (code != EXIT_OK)
-		return code;
-	plan.confirm = service->name;
-	if (plan.steps && !plan_options.print)
-		printf("%s serves %s. This removes it permanently%s.\n", service->name, addresses,
-			service->present.balancer ? ", with its balancer; the backends stay" : "");
-	return execute(service, &plan, "removed");
-}
-
-static enum exit_code run(enum exit_code (*action)(struct service *, const struct words *),
-	const char *name, const struct words *words)
-{
-	struct service_cluster cluster;
-	struct service service;
-	enum exit_code code = service_cluster_read(&cluster);
-
-	if (code == EXIT_OK)
-		code = service_open(&service, &cluster, name);
-	if (code == EXIT_OK)
-		code = action(&service, words);
-	return code;
+	return code == EXIT_OK ? service_open(ret, cluster, name) : code;
 }
 
 enum exit_code service_create(const char *name, const struct words *options)
 {
-	return run(create, name, options);
+	struct service_settings old;
+	struct service service;
+	struct plan plan;
+	const char *zone;
+	bool is_new;
+
+	if (read_service(&service, name) != EXIT_OK)
+		return EXIT_REFUSED;
+	zone = cib_zone(cib_node_by_name(service.cluster->cib, service.cluster->self));
+	old = service.settings;
+	plan = service_new_plan(&service);
+	is_new = !service.present.settings;
+	if (is_new && *zone)
+		service.settings.value[SERVICE_ZONE] = zone;
+	if (is_new)
+		plan.operation->cancel = "remove";
+	if (apply_words(&service, options, &plan) != EXIT_OK ||
+		(!is_new && check_same_settings(&service, &old) != EXIT_OK))
+		return EXIT_REFUSED;
+	operation_warn_of_join(service.cluster->document);
+	return converge(&service, &plan,
+		is_new ? arena_printf("runs. To undo: relevo remove %s", name) : "up to date");
 }
 
 enum exit_code service_change(const char *name, const struct words *changes)
 {
-	return run(change, name, changes);
+	struct service service;
+	struct plan plan;
+
+	if (read_service(&service, name) != EXIT_OK)
+		return EXIT_REFUSED;
+	if (!service.present.settings)
+		return cli_error(0, "relevo serve creates one", "there is no service '%s'", name);
+	plan = service_new_plan(&service);
+	if (apply_words(&service, changes, &plan) != EXIT_OK)
+		return EXIT_REFUSED;
+	return converge(&service, &plan, "changed");
 }
 
 enum exit_code service_remove(const char *name)
 {
-	return run(remove_service, name, NULL);
+	struct service service;
+	const char *addresses;
+	enum exit_code code;
+	struct plan plan;
+
+	if (read_service(&service, name) != EXIT_OK)
+		return EXIT_REFUSED;
+	addresses = describe_list(&service, SERVICE_ADDRESS);
+	plan = service_new_plan(&service);
+	code = service.present.settings ? service_plan_removal(&service, &plan) : EXIT_OK;
+	if (code != EXIT_OK)
+		return code;
+	plan.confirm = name;
+	if (plan.steps && !plan_options.print)
+		printf("%s serves %s. This removes it permanently%s.\n", name, addresses,
+			service.present.balancer ? ", with its balancer; the backends stay" : "");
+	return execute(&service, &plan, "removed");
 }

@@ -22,9 +22,14 @@ enum exit_code service_cluster_read(struct service_cluster *ret)
 	return fitness_require_quorate_dc(ret->cib);
 }
 
+struct node_status service_cluster_node(const struct service_cluster *cluster, const char *host)
+{
+	return status_find_node(monitor_status(cluster->monitor), host);
+}
+
 bool service_cluster_is_online(const struct service_cluster *cluster, const char *host)
 {
-	struct node_status node = status_find_node(monitor_status(cluster->monitor), host);
+	struct node_status node = service_cluster_node(cluster, host);
 
 	return node.online && !node.unclean;
 }
@@ -100,15 +105,6 @@ struct plan service_new_plan(const struct service *service)
 bool service_is_interrupted(const xmlDoc *cib, const char *name)
 {
 	return new_operation(cib, name)->is_resumed;
-}
-
-bool service_is_known(const xmlDoc *cib, const char *name)
-{
-	struct served service;
-
-	return served_find(xmlDocGetRootElement(cib), name, &service) ||
-	       (service_is_interrupted(cib, name) &&
-		       !cib_find_primitive(xmlDocGetRootElement(cib), name));
 }
 
 bool service_is_being_removed(const struct served *service)

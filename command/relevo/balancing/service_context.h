@@ -8,8 +8,10 @@
 #include "balancing/service_backends.h"
 #include "balancing/service_file.h"
 #include "balancing/service_settings.h"
+#include "cli/arena.h"
 #include "cli/common.h"
 #include "cluster/cluster_tools.h"
+#include "cluster/node_status.h"
 #include "remote/plan.h"
 
 /*
@@ -85,8 +87,11 @@ struct service {
 	struct words notes; /* warnings for the user */
 };
 
-/* Reads the CIB and the status, and reports a failure or a lack of quorum. Free it in any case. */
+#define service_note(service, ...) words_add(&(service)->notes, arena_printf(__VA_ARGS__))
+
+/* Reads the CIB and the status, and reports a failure or a lack of quorum. */
 enum exit_code service_cluster_read(struct service_cluster *ret);
+struct node_status service_cluster_node(const struct service_cluster *cluster, const char *host);
 bool service_cluster_is_online(const struct service_cluster *cluster, const char *host);
 
 /* The online hosts on which another command may hold SERVICE_LOCK, with `more` or NULL: "a b". */
@@ -101,9 +106,6 @@ struct plan service_new_plan(const struct service *service);
 
 /* True if the CIB has the record of an unfinished command for the service. */
 bool service_is_interrupted(const xmlDoc *cib, const char *name);
-
-/* True if the CIB has the service, or such a record. */
-bool service_is_known(const xmlDoc *cib, const char *name);
 
 /* True if the last plan has finished. */
 bool service_is_settled(const struct served *service);

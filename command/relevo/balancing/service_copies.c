@@ -25,22 +25,20 @@
 
 void service_require_same_copies(const struct service *service, struct plan *plan)
 {
-	struct words known = { 0 };
+	struct words hosts = { 0 }, sums = { 0 };
 
 	for (int i = 0; i < service->queried; i++) {
-		const char *sums = service->host[i].sums;
-		struct words hosts = { 0 };
+		words_add(&hosts, service->host[i].name);
+		words_add(&sums, service->host[i].sums);
+	}
+	for (int i = 0; i < hosts.count; i++) {
+		const char *group = service_group_hosts(&hosts, &sums, i);
 
-		if (words_contain(&known, sums))
-			continue;
-		words_add(&known, sums);
-		for (int j = i; j < service->queried; j++)
-			if (strcmp(service->host[j].sums, sums) == 0)
-				words_add(&hosts, service->host[j].name);
-		plan_add_check(plan, words_join(&hosts, " "), "a file has changed",
-			shell_command("relevo_check_same_files %s %s %s", sums, service->path,
-				service->certificate_path))
-			->needs_locks = true;
+		if (group)
+			plan_add_check(plan, group, "a file has changed",
+				shell_command("relevo_check_same_files %s %s %s", sums.word[i],
+					service->path, service->certificate_path))
+				->needs_locks = true;
 	}
 }
 
@@ -104,8 +102,8 @@ static enum exit_code choose_additions(
 			service->host[chosen].name);
 	*ret_source = ret->is_edited ? service->host[chosen].name : NULL;
 	if (ret->is_edited)
-		words_add(&service->notes, arena_printf("all hosts get your additions to %s on %s",
-						   service->path, service->host[chosen].name));
+		service_note(service, "all hosts get your additions to %s on %s", service->path,
+			service->host[chosen].name);
 	return EXIT_OK;
 }
 
@@ -143,11 +141,6 @@ static const char *find_certificate(const struct service *service)
 		found[strlen(found) - 1] == '\n' ? "" : "\n");
 }
 
-static bool is_same(const char *one, const char *other)
-{
-	return one && other ? strcmp(one, other) == 0 : one == other;
-}
-
 enum exit_code service_choose_certificates(struct service *service)
 {
 	enum exit_code code = service_change_certificates(service, find_certificate(service));
@@ -158,30 +151,24 @@ enum exit_code service_choose_certificates(struct service *service)
 
 /* Hosts that had the same text share a step, because its rollback restores that text. */
 static void plan_writes(const struct service *service, struct plan *plan, const char *path,
-	const char *input, const char *const old[], const struct words *hosts)
+	const char *input, const struct words *old, const struct words *hosts)
 {
 	const xmlNode *balancer = service->present.balancer;
 	struct words parameters = balancer ? service_parameters(balancer) : (struct words){ 0 };
 	bool is_file = path == service->path;
 	const char *writer = is_file ? "relevo_replace_private" : "relevo_write_certificates";
-	struct words planned = { 0 };
 
 	for (int i = 0; i < hosts->count; i++) {
-		struct words group = { 0 };
+		const char *group = service_group_hosts(hosts, old, i);
 		struct plan_step *step;
 
-		if (words_contain(&planned, hosts->word[i]))
+		if (!group)
 			continue;
-		for (int j = i; j < hosts->count; j++)
-			if (is_same(old[i], old[j])) {
-				words_add(&group, hosts->word[j]);
-				words_add(&planned, hosts->word[j]);
-			}
-		step = plan_add_step(plan, words_join(&group, " "), "mkdir -p /etc/relevo");
+		step = plan_add_step(plan, group, "mkdir -p /etc/relevo");
 		shell_add(&step->run, "%s %s", writer, path);
 		step->input = input;
-		step->undo_input = old[i];
-		if (!old[i])
+		step->undo_input = old->word[i];
+		if (!old->word[i])
 			step->undo = shell_command("%s %s",
 				is_file ? "relevo_remove_replaced" : "relevo_remove_certificates",
 				path);
@@ -197,8 +184,7 @@ static void plan_writes(const struct service *service, struct plan *plan, const 
 static enum exit_code plan_certificate(
 	struct service *service, struct plan *plan, const char *wanted)
 {
-	const char **old = arena_alloc((size_t)service->hosts.count * sizeof(*old));
-	struct words hosts = { 0 };
+	struct words hosts = { 0 }, old = { 0 };
 
 	for (int i = 0; i < service->hosts.count; i++) {
 		const struct service_host *host = &service->host[i];
@@ -206,40 +192,38 @@ static enum exit_code plan_certificate(
 		if (host->certificate && !service->certificate &&
 			runs_balancer(service, host->name)) {
 			if (!strstr(wanted, host->certificate))
-				words_add(&service->notes,
-					arena_printf(
-						"warning: %s has another certificate (relevo change %s certificate=FILE replaces all)",
-						host->name, service->name));
+				service_note(service,
+					"warning: %s has another certificate (relevo change %s certificate=FILE replaces all)",
+					host->name, service->name);
 			continue;
 		}
-		if (is_same(host->certificate, wanted))
+		if (strcmp(host->certificate ?: "", wanted) == 0)
 			continue;
 		if (host->certificate && !is_own_certificate(service, host->certificate))
 			return cli_error(0, "move it away",
 				"relevo did not write '%s' on '%s', and does not overwrite it",
 				service->certificate_path, host->name);
-		old[hosts.count] = host->certificate;
+		words_add(&old, host->certificate);
 		words_add(&hosts, host->name);
 	}
 	for (int i = 0; i < service->certificates && plan_options.print; i++)
 		wanted = arena_printf(
 			"%s%s" HIDDEN_CERTIFICATE, i ? wanted : "", certificate_mark(service));
-	plan_writes(service, plan, service->certificate_path, wanted, old, &hosts);
+	plan_writes(service, plan, service->certificate_path, wanted, &old, &hosts);
 	return EXIT_OK;
 }
 
 static void plan_file(const struct service *service, struct plan *plan, const char *wanted)
 {
-	const char **old = arena_alloc((size_t)service->hosts.count * sizeof(*old));
-	struct words hosts = { 0 };
+	struct words hosts = { 0 }, old = { 0 };
 
 	for (int i = 0; i < service->hosts.count; i++) {
-		if (is_same(service->host[i].text, wanted))
+		if (strcmp(service->host[i].text ?: "", wanted) == 0)
 			continue;
-		old[hosts.count] = service->host[i].text;
+		words_add(&old, service->host[i].text);
 		words_add(&hosts, service->host[i].name);
 	}
-	plan_writes(service, plan, service->path, wanted, old, &hosts);
+	plan_writes(service, plan, service->path, wanted, &old, &hosts);
 }
 
 static bool loses_backend(const struct service *service)
@@ -311,14 +295,12 @@ static void note_source(struct service *service, const struct service_additions 
 		is_current |= runs_balancer(service, service->host[i].name) &&
 			      service->host[i].file.state == SERVICE_FILE_INTACT;
 	if (service->present.balancer && !is_current)
-		words_add(&service->notes,
-			arena_printf(
-				"warning: none of its present hosts can supply %s, so your additions or the certificate may be missing or outdated",
-				service->path));
+		service_note(service,
+			"warning: none of its present hosts can supply %s, so your additions or the certificate may be missing or outdated",
+			service->path);
 	if (!service->present.balancer && !service_additions_are_empty(additions))
-		words_add(&service->notes,
-			arena_printf("warning: it takes over the additions in an earlier %s",
-				service->path));
+		service_note(service, "warning: it takes over the additions in an earlier %s",
+			service->path);
 }
 
 /* HAProxy's check would pass, because the certificate is deleted only at the end. */
@@ -397,9 +379,8 @@ static struct commands remove_file(
 	if (state == SERVICE_FILE_ABSENT)
 		return (struct commands){ 0 };
 	if (state == SERVICE_FILE_FOREIGN || state == SERVICE_FILE_NEWER) {
-		words_add(&service->notes,
-			arena_printf("%s on %s stays, because this relevo did not write it",
-				service->path, host->name));
+		service_note(service, "%s on %s stays, because this relevo did not write it",
+			service->path, host->name);
 		return (struct commands){ 0 };
 	}
 	if (state == SERVICE_FILE_INTACT &&
@@ -407,8 +388,8 @@ static struct commands remove_file(
 			service_additions_are_empty(&host->file.additions)))
 		return shell_command("%p relevo_remove_marked %s %s", guard, service->path,
 			arena_printf("# relevo service %s ", service->name));
-	words_add(&service->notes, arena_printf("your lines are kept on %s in %s.replaced",
-					   host->name, service->path));
+	service_note(
+		service, "your lines are kept on %s in %s.replaced", host->name, service->path);
 	return shell_command("%p relevo_keep_replaced %s", guard, service->path);
 }
 

@@ -40,15 +40,9 @@ static struct words split_lines(const char *text)
 
 static const char *join_lines(const struct words *lines, int from, int to)
 {
-	size_t size = 1;
-	char *text, *end;
+	const struct words part = { lines->word + from, to - from };
 
-	for (int i = from; i < to; i++)
-		size += strlen(lines->word[i]) + 1;
-	text = end = arena_alloc(size);
-	for (int i = from; i < to; i++)
-		end = stpcpy(stpcpy(end, lines->word[i]), "\n");
-	return text;
+	return part.count ? arena_printf("%s\n", words_join(&part, "\n")) : "";
 }
 
 static const char *trim(const char *line)
@@ -63,21 +57,21 @@ static const char *trim(const char *line)
 }
 
 /* Empty lines do not count. The number of a line does, because words_hash() ignores the order. */
-static void add_lines(struct words *numbered, const char *text)
+static struct words number_lines(const char *text)
 {
-	struct words lines = split_lines(text);
+	struct words lines = split_lines(text), numbered = { 0 };
 
 	for (int i = 0; i < lines.count; i++)
 		if (*trim(lines.word[i]))
-			words_add(numbered,
-				arena_printf("%d %s", numbered->count, trim(lines.word[i])));
+			words_add(&numbered,
+				arena_printf("%d %s", numbered.count, trim(lines.word[i])));
+	return numbered;
 }
 
 static const char *sum_block(const char *text)
 {
-	struct words numbered = { 0 };
+	const struct words numbered = number_lines(text);
 
-	add_lines(&numbered, text);
 	return arena_printf("%08x", (unsigned)words_hash(&numbered));
 }
 
@@ -94,12 +88,10 @@ static const char *join_additions(const struct service_additions *additions)
 
 static bool are_equal(const struct service_additions *one, const struct service_additions *other)
 {
-	struct words first = { 0 }, second = { 0 };
+	const struct words first = number_lines(join_additions(one));
+	const struct words second = number_lines(join_additions(other));
 
-	add_lines(&first, join_additions(one));
-	add_lines(&second, join_additions(other));
-	return strcmp(join_lines(&first, 0, first.count), join_lines(&second, 0, second.count)) ==
-	       0;
+	return strcmp(words_join(&first, "\n"), words_join(&second, "\n")) == 0;
 }
 
 bool service_additions_are_empty(const struct service_additions *additions)

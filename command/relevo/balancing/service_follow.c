@@ -239,19 +239,19 @@ enum exit_code services_follow_new_vm(const char *vm, const struct prefix *addre
 {
 	struct service_cluster cluster;
 	struct words names = { 0 };
-	enum exit_code code;
 
 	if (!may_have_services(vm, &names))
 		return EXIT_OK;
-	code = read_cluster(&cluster) == EXIT_OK ? EXIT_OK : EXIT_PROBLEM;
-	if (code == EXIT_OK && !plan_options.print)
-		code = update_all(&cluster, vm);
-	if (code == EXIT_OK && plan_options.print && !cib_find_primitive(cluster.cib, vm))
+	if (read_cluster(&cluster) != EXIT_OK)
+		return EXIT_PROBLEM;
+	if (!plan_options.print)
+		return update_all(&cluster, vm);
+	if (!cib_find_primitive(cluster.cib, vm))
 		set_address(cluster.cib, vm, services_format_address(address));
-	for (int i = 0; i < names.count && code == EXIT_OK && plan_options.print; i++)
+	for (int i = 0; i < names.count; i++)
 		if (update(&cluster, names.word[i], vm) != EXIT_OK)
-			code = report_outdated(names.word[i], vm);
-	return code;
+			return report_outdated(names.word[i], vm);
+	return EXIT_OK;
 }
 
 static enum exit_code plan_services(
@@ -290,9 +290,7 @@ enum exit_code services_plan_without_vm(struct plan *plan, const xmlDoc *cib, co
 	if (!names.count)
 		return EXIT_OK;
 	code = read_cluster(&cluster);
-	if (code == EXIT_OK)
-		code = plan_services(plan, &cluster, vm, true);
-	return code;
+	return code == EXIT_OK ? plan_services(plan, &cluster, vm, true) : code;
 }
 
 static enum exit_code change_address(

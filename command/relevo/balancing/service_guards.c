@@ -25,15 +25,11 @@ static bool changes_resources(const struct service *service)
 	       (!present->balancer && service->settings.value[SERVICE_TO]);
 }
 
-static struct node_status find_node(const struct service *service, const char *host)
-{
-	return status_find_node(monitor_status(service->cluster->monitor), host);
-}
-
 static bool has_active_host(const struct service *service)
 {
 	for (int i = 0; i < service->hosts.count; i++) {
-		struct node_status node = find_node(service, service->hosts.word[i]);
+		struct node_status node =
+			service_cluster_node(service->cluster, service->hosts.word[i]);
 
 		if (node.online && !node.standby && !node.maintenance)
 			return true;
@@ -68,7 +64,7 @@ enum exit_code service_check_placement(const struct service *service)
 	if (!changes_resources(service))
 		return EXIT_OK;
 	for (int i = 0; i < hosts.count; i++) {
-		struct node_status node = find_node(service, hosts.word[i]);
+		struct node_status node = service_cluster_node(service->cluster, hosts.word[i]);
 
 		if (!node.online || words_contain(&service->hosts, hosts.word[i]))
 			continue;
@@ -153,9 +149,8 @@ void service_note_stopped(struct service *service)
 		const char *id = xml_get(member, "id");
 
 		if (service_keeps(service, member) && served_is_stopped(member))
-			words_add(&service->notes,
-				arena_printf(
-					"warning: %s stays stopped (crm_resource --resource %s --meta --set-parameter target-role --parameter-value Started)",
-					id, id));
+			service_note(service,
+				"warning: %s stays stopped (crm_resource --resource %s --meta --set-parameter target-role --parameter-value Started)",
+				id, id);
 	}
 }

@@ -27,16 +27,14 @@ struct words service_present_hosts(const struct service *service)
 	return hosts;
 }
 
-/* A name that is no longer a node's is skipped. */
-static struct words select_nodes(const xmlNode *cib, const struct words *names)
+struct words service_select_nodes(const xmlNode *cib, const struct words *names)
 {
 	struct words hosts = { 0 };
 
 	cib_each_node (node, cib)
 		for (int i = 0; i < names->count; i++)
-			if (host_name_equal(names->word[i], xml_get(node, "uname")) &&
-				!words_contain(&hosts, xml_get(node, "uname")))
-				words_add(&hosts, xml_get(node, "uname"));
+			if (host_name_equal(names->word[i], xml_get(node, "uname")))
+				words_add_once(&hosts, xml_get(node, "uname"));
 	return hosts;
 }
 
@@ -84,7 +82,8 @@ enum exit_code service_choose_hosts(struct service *service)
 	if (service->keeps_hosts && service_is_settled(&service->present)) {
 		service->hosts = service_present_hosts(service);
 	} else if (*named) {
-		service->hosts = select_nodes(service->cluster->cib, words_split_list(*named));
+		service->hosts =
+			service_select_nodes(service->cluster->cib, words_split_list(*named));
 		*named = words_join(&service->hosts, ",");
 	} else {
 		service->hosts = list_candidates(service->cluster->cib, zone ? zone : "");
@@ -112,27 +111,24 @@ const char *service_find_missing_host(const struct service *service)
 	return online == service->hosts.count ? missing : NULL;
 }
 
+const char *service_group_hosts(const struct words *hosts, const struct words *values, int first)
+{
+	struct words group = { 0 };
+
+	for (int i = 0; i < hosts->count; i++) {
+		if (strcmp(values->word[i] ?: "", values->word[first] ?: "") != 0)
+			continue;
+		if (i < first)
+			return NULL;
+		words_add(&group, hosts->word[i]);
+	}
+	return words_join(&group, " ");
+}
+
 struct words service_holders(const struct service *service)
 {
-	return select_nodes(service->cluster->cib,
+	return service_select_nodes(service->cluster->cib,
 		words_split_list(served_setting(&service->present, "holders")));
-}
-
-static const char *part_text(const char *reply, const char *name)
-{
-	size_t size;
-	const char *text = reply_part(reply, name, &size);
-
-	return arena_printf("%.*s", (int)size, text);
-}
-
-static struct words part_words(const char *reply, const char *name)
-{
-	char *text = (char *)part_text(reply, name);
-
-	for (char *end = strchr(text, '\n'); end; end = strchr(end, '\n'))
-		*end = ' ';
-	return *words_split(text);
 }
 
 static const char *word_at(const struct words list, int index)
@@ -143,7 +139,7 @@ static const char *word_at(const struct words list, int index)
 /* A file with the bytes 0 or 1 does not arrive complete, and is not one of ours. */
 static const char *read_file(const char *reply, const char *part, const char *size)
 {
-	const char *text = part_text(reply, part);
+	const char *text = reply_text(reply, part);
 
 	if (strcmp(size, arena_printf("%zu", strlen(text))) != 0)
 		return "(not a text file)\n";
@@ -152,22 +148,22 @@ static const char *read_file(const char *reply, const char *part, const char *si
 
 static struct service_host parse_host(const char *name, const struct host_call *call)
 {
-	const struct words sums = part_words(call->text, "sums");
+	const struct words sums = *words_split(reply_text(call->text, "sums"));
 	struct service_host host = {
 		.name = arena_printf("%s", call->host),
-		.hostname = word_at(part_words(call->text, "hostname"), 0),
-		.version = word_at(part_words(call->text, "version"), 0),
-		.sums = part_text(call->text, "sums"),
+		.hostname = word_at(reply_lines(call->text, "hostname"), 0),
+		.version = word_at(reply_lines(call->text, "version"), 0),
+		.sums = reply_text(call->text, "sums"),
 		.text = read_file(call->text, "file", word_at(sums, 1)),
 		.certificate = read_file(call->text, "certificate", word_at(sums, 3)),
-		.up = part_words(call->text, "servers"),
-		.ports = part_words(call->text, "ports"),
-		.addresses = part_words(call->text, "addresses"),
+		.up = reply_lines(call->text, "servers"),
+		.ports = reply_lines(call->text, "ports"),
+		.addresses = reply_lines(call->text, "addresses"),
 	};
 
-	if (*part_text(call->text, "others"))
+	if (*reply_text(call->text, "others"))
 		host.certificate = arena_printf(
-			"%s%s", host.certificate ?: "", part_text(call->text, "others"));
+			"%s%s", host.certificate ?: "", reply_text(call->text, "others"));
 	if (host.text)
 		host.file = service_file_parse(name, host.text, strlen(host.text));
 	return host;
@@ -220,9 +216,8 @@ enum exit_code service_query_hosts(struct service *service, const struct words *
 	enum exit_code code;
 
 	for (int i = 0; i < holders.count; i++)
-		if (!words_contain(&all, holders.word[i]) &&
-			service_cluster_is_online(service->cluster, holders.word[i]))
-			words_add(&all, holders.word[i]);
+		if (service_cluster_is_online(service->cluster, holders.word[i]))
+			words_add_once(&all, holders.word[i]);
 	for (const struct backend *server = service->backends.first; server; server = server->next)
 		if (server->needs_lookup)
 			words_add(&names, server->host);

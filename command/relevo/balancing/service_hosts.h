@@ -18,6 +18,12 @@ enum exit_code service_choose_hosts(struct service *service);
 /* An absent host, if `hosts` differs from the allow list only by such hosts; or NULL. */
 const char *service_find_missing_host(const struct service *service);
 
+/* The nodes with these names, in the CIB's order. A name that is no longer a node's is skipped. */
+struct words service_select_nodes(const xmlNode *cib, const struct words *names);
+
+/* The hosts that have the value of host number `first`, as "a b"; NULL if an earlier one has it. */
+const char *service_group_hosts(const struct words *hosts, const struct words *values, int first);
+
 /* The cluster's nodes that may have files of the service. */
 struct words service_holders(const struct service *service);
 

@@ -37,20 +37,17 @@ static enum exit_code check_backends(struct service *service)
 			return cli_error(0, "give its address",
 				"the name '%s' does not resolve on '%s'", server->host, host);
 		if (host && server->vm && !server->fallback)
-			words_add(&service->notes,
-				arena_printf(
-					"warning: %s gets no requests, because its address is unknown and its name does not resolve on %s (relevo change %s address=ADDRESS)",
-					server->vm, host, server->vm));
+			service_note(service,
+				"warning: %s gets no requests, because its address is unknown and its name does not resolve on %s (relevo change %s address=ADDRESS)",
+				server->vm, host, server->vm);
 		else if (host)
-			words_add(&service->notes,
-				arena_printf("warning: the name %s does not resolve on %s",
-					server->host, host));
+			service_note(service, "warning: the name %s does not resolve on %s",
+				server->host, host);
 	}
 	for (int i = 0; i < service->backends.unmatched.count && !service->keeps_hosts; i++)
-		words_add(&service->notes,
-			arena_printf(
-				"'%s' matches no VM yet; relevo add makes a matching VM a backend",
-				service->backends.unmatched.word[i]));
+		service_note(service,
+			"'%s' matches no VM yet; relevo add makes a matching VM a backend",
+			service->backends.unmatched.word[i]);
 	return EXIT_OK;
 }
 
@@ -111,9 +108,8 @@ static const char *list_holders(const struct service *service, bool is_cleaned)
 	for (int i = 0; i < service->hosts.count && service->settings.value[SERVICE_TO]; i++)
 		words_add(&holders, service->hosts.word[i]);
 	for (int i = 0; i < old.count; i++)
-		if (!words_contain(&holders, old.word[i]) &&
-			(!is_cleaned || !service_cluster_is_online(service->cluster, old.word[i])))
-			words_add(&holders, old.word[i]);
+		if (!is_cleaned || !service_cluster_is_online(service->cluster, old.word[i]))
+			words_add_once(&holders, old.word[i]);
 	return words_join(&holders, ",");
 }
 
@@ -199,10 +195,9 @@ static enum exit_code plan_steps(
 	if (code != EXIT_OK || (plan->end == begun && is_unchanged_but_for_absent(service)))
 		return code;
 	for (int i = 0; i < service->absent.count; i++)
-		words_add(&service->notes,
-			arena_printf(
-				"%s is left out, because it is not online (relevo serve %s adds it later)",
-				service->absent.word[i], service->name));
+		service_note(service,
+			"%s is left out, because it is not online (relevo serve %s adds it later)",
+			service->absent.word[i], service->name);
 	service_plan_resources(service, draft, plan);
 	code = plan_deletion(service, draft, plan);
 	service_plan_cleanup(service, plan);
@@ -243,17 +238,15 @@ enum exit_code service_plan_removal(struct service *service, struct plan *plan)
 		return code;
 	for (int i = 0; i < holders.count; i++)
 		if (!service_cluster_is_online(service->cluster, holders.word[i]))
-			words_add(&service->notes,
-				arena_printf(
-					"%s is not online: delete %s, %s and " SERVED_CERTIFICATES
-					" there by hand",
-					holders.word[i], service->path, service->certificate_path,
-					service->name));
+			service_note(service,
+				"%s is not online: delete %s, %s and " SERVED_CERTIFICATES
+				" there by hand",
+				holders.word[i], service->path, service->certificate_path,
+				service->name);
 	if (!service->present.addresses &&
 		cib_find_primitive(service->cluster->cib, arena_printf("%s-ip1", service->name)))
-		words_add(&service->notes,
-			arena_printf("warning: %s-ip1 stays, because it is not in the tag %s",
-				service->name, service->name));
+		service_note(service, "warning: %s-ip1 stays, because it is not in the tag %s",
+			service->name, service->name);
 	service->settings = (struct service_settings){ 0 };
 	service_require_same_copies(service, plan);
 	draft = draft_begin(service->cluster->cib);

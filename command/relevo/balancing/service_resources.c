@@ -69,8 +69,7 @@ const xmlNode *service_find_address(const struct served *service, const char *it
 
 static void add_name(const char *name, void *names)
 {
-	if (!words_contain(names, name))
-		words_add(names, name);
+	words_add_once(names, name);
 }
 
 struct words service_parameters(const xmlNode *primitive)
@@ -154,8 +153,7 @@ static struct words list_ready_hosts(const struct service *service, const xmlNod
 
 	for (int i = 0; i < service->hosts.count && !served_is_stopped(primitive); i++) {
 		const char *host = service->hosts.word[i];
-		struct node_status node =
-			status_find_node(monitor_status(service->cluster->monitor), host);
+		struct node_status node = service_cluster_node(service->cluster, host);
 
 		if ((!served_has_host(&service->present, host) || !service->present.balancer ||
 			    !service_is_settled(&service->present)) &&

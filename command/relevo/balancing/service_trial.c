@@ -2,6 +2,7 @@
 /* service_trial: only a pool that has a backend now must have one afterwards. */
 #include "balancing/service_trial.h"
 
+#include "balancing/service_hosts.h"
 #include "cli/common.h"
 #include "remote/shell.h"
 
@@ -62,23 +63,19 @@ static const char *list_required_pools(
 
 void service_insert_trial(const struct service *service, struct plan_step **place, const char *file)
 {
-	struct words required = { 0 }, planned = { 0 };
+	struct words required = { 0 };
 	struct plan trial = { 0 };
 
 	for (int i = 0; i < service->hosts.count && *place; i++)
 		words_add(&required, list_required_pools(service, &service->host[i]));
 	for (int i = 0; i < required.count; i++) {
-		struct words hosts = { 0 };
+		const char *hosts = service_group_hosts(&service->hosts, &required, i);
 		struct plan_step *step;
 
-		if (!*required.word[i] || words_contain(&planned, required.word[i]))
+		if (!*required.word[i] || !hosts)
 			continue;
-		words_add(&planned, required.word[i]);
-		for (int j = i; j < required.count; j++)
-			if (strcmp(required.word[i], required.word[j]) == 0)
-				words_add(&hosts, service->hosts.word[j]);
-		step = plan_add_step(&trial, words_join(&hosts, " "), "relevo_try_backends %d %p",
-			TRIAL_SECONDS, words_split(required.word[i]));
+		step = plan_add_step(&trial, hosts, "relevo_try_backends %d %p", TRIAL_SECONDS,
+			words_split(required.word[i]));
 		step->title = "checking the backends";
 		step->input = file;
 		step->shows_output = true;
