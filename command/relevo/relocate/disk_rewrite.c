@@ -58,10 +58,7 @@ enum exit_code disk_rewrite_check_stop(const struct disk_rewrite *rewrite, bool 
 
 	change.is_confirmed = true; /* the caller asks */
 	change.is_restart = may_start && !rewrite->keeps_generation;
-	if (code == EXIT_OK)
-		code = role_change_check(&change, false);
-	role_change_free(&change);
-	return code;
+	return code == EXIT_OK ? role_change_check(&change, false) : code;
 }
 
 void disk_rewrite_record(struct disk_rewrite *rewrite)
@@ -113,17 +110,14 @@ enum exit_code disk_rewrite_stop(struct disk_rewrite *rewrite)
 	if (code == EXIT_OK)
 		code = role_change_check_managed(&change);
 	if (code == EXIT_OK)
-		code = check_other_commands(role_cib(&change), rewrite->resource);
+		code = check_other_commands(change.cib, rewrite->resource);
 	if (code == EXIT_OK)
-		code = check_role_again(rewrite, role_cib(&change));
-	if (code == EXIT_OK) {
-		note_stop(rewrite);
-		code = role_change_request(&change, false);
-	}
-	if (code == EXIT_OK)
-		code = role_change_await(&change, false);
-	role_change_free(&change);
-	return code;
+		code = check_role_again(rewrite, change.cib);
+	if (code != EXIT_OK)
+		return code;
+	note_stop(rewrite);
+	code = role_change_request(&change, false);
+	return code == EXIT_OK ? role_change_await(&change, false) : code;
 }
 
 enum exit_code disk_rewrite_mark(struct disk_rewrite *rewrite, const struct words *disks)

@@ -10,27 +10,21 @@
 
 struct role_options role_options;
 
-const xmlNode *role_cib(const struct role_change *change)
+int role_read_cluster(struct role_change *change, char why[REASON_MAX])
 {
-	return xmlDocGetRootElement(change->cib);
-}
+	xmlDoc *cib = session_cib(), *reply = NULL;
+	int r = cib ? scheduler_ask(cib, NULL, &reply, why) : session_explain(why);
 
-int role_read_cluster(struct role_change *change, xmlDoc **ret_reply, char why[REASON_MAX])
-{
-	xmlDoc *cib = session_poll(CLUSTER_CIB);
-
-	if (!cib)
-		return session_explain(why);
-	xmlFreeDoc(change->cib);
-	change->cib = cib;
-	return scheduler_ask(cib, NULL, ret_reply, why);
+	change->cib = xmlDocGetRootElement(cib);
+	change->reply = arena_own_xml(reply);
+	return r;
 }
 
 const char *role_find_straggler(const struct role_change *change, const xmlNode *status, bool runs)
 {
 	for (int i = 0; i < change->primitives.count; i++) {
 		const char *id = change->primitives.word[i];
-		const xmlNode *top = cib_find_top(role_cib(change), id);
+		const xmlNode *top = cib_find_top(change->cib, id);
 		const xmlNode *element = status_find_resource(status, xml_get(top, "id"));
 		struct resource_places places = status_part_places(status, element, id);
 
@@ -63,7 +57,7 @@ const char *role_describe_failures(const struct role_change *change)
 {
 	struct words failures = { 0 };
 
-	xml_each (state, xml_child(role_cib(change), "status"), "node_state")
+	xml_each (state, xml_child(change->cib, "status"), "node_state")
 		for (const xmlNode *failure = NULL;
 			(failure = history_next_failure(state, failure));)
 			if (words_contain(&change->primitives, xml_get(failure->parent, "id")))

@@ -21,17 +21,15 @@ struct role_change {
 	bool is_active;          /* some part of it ran at the last check */
 	bool needs_cleanup;      /* it did not run then, and had failures */
 	bool is_confirmed;       /* the caller may set it: the check does not ask */
-	bool is_restart; /* the caller may set it: a start must be possible after the stop */
-	xmlDoc *cib;     /* as it was last read */
+	bool is_restart;     /* the caller may set it: a start must be possible after the stop */
+	const xmlNode *cib;  /* as it was last read */
+	const xmlDoc *reply; /* the scheduler's, to that CIB */
 	struct operation
 		*restart; /* the record of a restart, which may be that of an earlier one */
 };
 
-/* The root of the CIB as it was last read. */
-const xmlNode *role_cib(const struct role_change *change);
-
-/* Reads the CIB again, and the scheduler's reply to it. 0, or -errno and the reason. */
-int role_read_cluster(struct role_change *change, xmlDoc **ret_reply, char why[REASON_MAX]);
+/* Reads `cib` and `reply` again, into the arena. 0, or -errno and the reason. */
+int role_read_cluster(struct role_change *change, char why[REASON_MAX]);
 
 /* The first of the primitives that is not as wanted in this state, or NULL. */
 const char *role_find_straggler(const struct role_change *change, const xmlNode *status, bool runs);

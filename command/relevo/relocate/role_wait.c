@@ -36,8 +36,8 @@ static void switch_off(const struct role_change *change, struct words *done)
 {
 	for (int i = 0; i < change->primitives.count; i++) {
 		const char *id = change->primitives.word[i];
-		const xmlNode *primitive = cib_find_primitive(role_cib(change), id);
-		const char *node = find_stopping_node(role_cib(change), id);
+		const xmlNode *primitive = cib_find_primitive(change->cib, id);
+		const char *node = find_stopping_node(change->cib, id);
 
 		if (!node || !primitive || cib_kind(primitive) != KIND_GUEST ||
 			!served_is_stopped(primitive) ||
@@ -53,7 +53,7 @@ static bool is_called_off(const struct role_change *change, bool runs)
 {
 	for (int i = 0; i < change->primitives.count; i++) {
 		const xmlNode *primitive =
-			cib_find_primitive(role_cib(change), change->primitives.word[i]);
+			cib_find_primitive(change->cib, change->primitives.word[i]);
 
 		if (!primitive || served_is_stopped(primitive) == runs)
 			return true;
@@ -61,14 +61,14 @@ static bool is_called_off(const struct role_change *change, bool runs)
 	return false;
 }
 
-static void report_result(const struct role_change *change, const xmlNode *status, bool runs)
+static enum exit_code report_result(
+	const struct role_change *change, const xmlNode *status, bool runs)
 {
-	auto_free char *nodes = NULL;
 	node_set places = { 0 };
 
 	for (int i = 0; i < change->primitives.count; i++) {
 		const char *id = change->primitives.word[i];
-		const xmlNode *primitive = cib_find_primitive(role_cib(change), id);
+		const xmlNode *primitive = cib_find_primitive(change->cib, id);
 		const xmlNode *element =
 			status_find_resource(status, xml_get(cib_top(primitive), "id"));
 
@@ -76,57 +76,55 @@ static void report_result(const struct role_change *change, const xmlNode *statu
 		if (!cib_clone(primitive) || change->resources.count == 1)
 			places = node_set_or(places, status_part_places(status, element, id).all);
 	}
-	nodes = status_format_nodes(status, places);
 	if (runs)
-		cli_print_line(stdout, "%s runs on %s.", change->name, nodes);
+		cli_print_line(stdout, "%s runs on %s.", change->name,
+			(char *)arena_own(status_format_nodes(status, places)));
 	else
 		cli_print_line(stdout, "%s is stopped.", change->name);
+	return EXIT_OK;
 }
 
-static bool is_busy(const struct role_change *change, const xmlDoc *reply)
+static bool is_busy(const struct role_change *change)
 {
 	for (int i = 0; i < change->primitives.count; i++) {
 		const char *id = change->primitives.word[i];
-		const xmlNode *top = cib_find_top(role_cib(change), id);
+		const xmlNode *top = cib_find_top(change->cib, id);
 
-		if (role_has_action(reply, id) ||
-			status_is_changing(
-				status_find_resource(scheduler_status(reply), xml_get(top, "id"))))
+		if (role_has_action(change->reply, id) ||
+			status_is_changing(status_find_resource(
+				scheduler_status(change->reply), xml_get(top, "id"))))
 			return true;
 	}
 	return false;
 }
 
-static void report_failure(const struct role_change *change, const char *id, bool runs)
+static enum exit_code report_failure(const struct role_change *change, const char *id, bool runs)
 {
 	const char *failures = role_describe_failures(change);
 
 	cli_error(0, arena_printf("relevo log %s shows what happened", change->name), "'%s' %s%s%s",
 		id, runs ? "does not run" : "has not stopped", *failures ? ": " : "", failures);
+	return EXIT_PROBLEM;
 }
 
 /* True if there is a result. It is then reported, and its exit code returned. */
-static bool judge_state(
-	const struct role_change *change, const xmlDoc *reply, bool runs, enum exit_code *ret)
+static bool judge_state(const struct role_change *change, bool runs, enum exit_code *ret)
 {
+	const xmlNode *status = scheduler_status(change->reply);
 	const char *straggler;
 
-	*ret = EXIT_PROBLEM;
 	if (is_called_off(change, runs)) {
 		cli_error(0, NULL, "someone has %s or removed '%s' meanwhile",
 			runs ? "stopped" : "started", change->name);
+		*ret = EXIT_PROBLEM;
 		return true;
 	}
-	straggler = role_find_straggler(change, scheduler_status(reply), runs);
+	straggler = role_find_straggler(change, status, runs);
 	/* What the service waits for, such as a fencing, is not an action on the service. */
-	if (straggler ? !scheduler_is_idle(reply) : is_busy(change, reply))
+	if (straggler ? !scheduler_is_idle(change->reply) : is_busy(change))
 		return false;
-	if (straggler) {
-		report_failure(change, straggler, runs);
-		return true;
-	}
-	report_result(change, scheduler_status(reply), runs);
-	*ret = EXIT_OK;
+	*ret = straggler ? report_failure(change, straggler, runs)
+			 : report_result(change, status, runs);
 	return true;
 }
 
@@ -139,16 +137,17 @@ enum exit_code role_change_await(struct role_change *change, bool runs)
 	char why[REASON_MAX] = "";
 
 	do {
-		enum exit_code code = EXIT_PROBLEM;
-		xmlDoc *reply = NULL;
-		bool is_read = role_read_cluster(change, &reply, why) == 0;
-		bool has_ended = is_read && judge_state(change, reply, runs, &code);
+		const struct arena_block *mark = arena_mark();
+		bool is_read = role_read_cluster(change, why) == 0;
+		int tries = switched_off.count;
+		enum exit_code code;
 
-		xmlFreeDoc(reply);
-		if (has_ended)
+		if (is_read && judge_state(change, runs, &code))
 			return code;
 		if (is_read && is_forced)
 			switch_off(change, &switched_off);
+		if (switched_off.count == tries) /* otherwise that list needs this round's memory */
+			arena_release(mark);
 		if (is_read)
 			*why = '\0';
 		if (!has_spoken && deadline_left(&patience) == 0) {

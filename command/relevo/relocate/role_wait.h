@@ -6,7 +6,10 @@
 #include "cli/common.h"
 #include "relocate/role_state.h"
 
-/* Waits until the service runs or is stopped, and prints that. EXIT_PROBLEM if it does not. */
+/*
+ * Waits until the service runs or is stopped, and prints that. EXIT_PROBLEM if it does not, and
+ * `cib` and `reply` are then no longer valid.
+ */
 enum exit_code role_change_await(struct role_change *change, bool runs);
 
 #endif

@@ -45,7 +45,7 @@ static void add_resource(struct role_change *change, const xmlNode *resource)
 
 static enum exit_code find_service(struct role_change *change, bool is_start)
 {
-	const xmlNode *cib = role_cib(change), *resource = find_resource(cib, change->name);
+	const xmlNode *cib = change->cib, *resource = find_resource(cib, change->name);
 	struct served served;
 
 	if (served_find(cib, change->name, &served)) {
@@ -73,26 +73,19 @@ static enum exit_code begin_change(struct role_change *ret, const char *name, bo
 	*ret = (struct role_change){ .name = name };
 	if (session_require_live() != EXIT_OK)
 		return EXIT_REFUSED;
-	ret->cib = session_poll(CLUSTER_CIB);
+	ret->cib = xmlDocGetRootElement(session_cib());
 	if (!ret->cib)
 		return session_refuse();
-	ret->name = vm_spell(role_cib(ret), name);
-	if (find_service(ret, is_start) != EXIT_OK ||
-		fitness_require_quorum(role_cib(ret)) != EXIT_OK)
+	ret->name = vm_spell(ret->cib, name);
+	if (find_service(ret, is_start) != EXIT_OK || fitness_require_quorum(ret->cib) != EXIT_OK)
 		return EXIT_REFUSED;
-	ret->restart = operation_new(ret->cib, "vm", ret->name, "restart");
+	ret->restart = operation_new(ret->cib->doc, "vm", ret->name, "restart");
 	return EXIT_OK;
 }
 
 enum exit_code role_change_begin(struct role_change *ret, const char *name)
 {
 	return begin_change(ret, name, false);
-}
-
-void role_change_free(struct role_change *change)
-{
-	xmlFreeDoc(change->cib);
-	change->cib = NULL;
 }
 
 /* Sets the role in the resource's own sets and in those of its members. Returns how many had one.
@@ -150,22 +143,22 @@ static const char *name_role(bool runs)
 }
 
 /* The other resources that only the new role would stop, move or restart. */
-static struct words list_interrupted(
-	const struct role_change *change, const xmlDoc *before, const xmlDoc *after)
+static struct words list_interrupted(const struct role_change *change, const xmlDoc *after)
 {
 	const xmlNode *action = NULL;
 	struct words names = { 0 };
 
 	while ((action = scheduler_next_action(after, action))) {
 		const char *id = role_action_primitive(action);
-		const xmlNode *primitive = cib_find_primitive(role_cib(change), id);
+		const xmlNode *primitive = cib_find_primitive(change->cib, id);
 
 		if (primitive && !cib_is_agent(primitive, fence_agents) &&
 			!xml_is(action, "action", "start") &&
 			!xml_is(action, "action", "promote") &&
 			!xml_is(action, "action", "reload") &&
 			!xml_is(action, "action", "migrate") &&
-			!words_contain(&change->primitives, id) && !role_has_action(before, id))
+			!words_contain(&change->primitives, id) &&
+			!role_has_action(change->reply, id))
 			words_add_once(&names, id);
 	}
 	return names;
@@ -174,7 +167,7 @@ static struct words list_interrupted(
 /* A resource that the primitive is ordered after, and that is stopped on purpose; or NULL. */
 static const char *find_stopped_dependency(const struct role_change *change, const char *id)
 {
-	const xmlNode *cib = role_cib(change);
+	const xmlNode *cib = change->cib;
 
 	xml_each (order, xml_child(cib_configuration(cib), "constraints"), "rsc_order") {
 		const xmlNode *first = find_resource(cib, xml_get(order, "first"));
@@ -201,17 +194,23 @@ static enum exit_code refuse_role(const struct role_change *change, const char *
 		*role_describe_failures(change) ? ": " : "", role_describe_failures(change));
 }
 
-/* A service that waits for memory takes the room of one that stops. */
-static bool loses_its_place(const struct role_change *change, xmlDoc *stopped)
+/* scheduler_settle() with both documents in the arena. NULL if it does not answer. */
+static const xmlDoc *settle(xmlNode *cib, const xmlNode **ret_cib)
 {
-	xmlDoc *cib = draft_role(change, xmlDocGetRootElement(stopped), name_role(true)).cib->doc;
 	xmlDoc *reply = NULL, *final_cib = NULL;
-	bool loses = scheduler_settle(cib, &reply, &final_cib) &&
-		     role_find_straggler(change, scheduler_final_status(reply), true);
+	bool answers = scheduler_settle(cib->doc, &reply, &final_cib);
 
-	xmlFreeDoc(reply);
-	xmlFreeDoc(final_cib);
-	return loses;
+	*ret_cib = xmlDocGetRootElement(arena_own_xml(final_cib));
+	arena_own_xml(reply);
+	return answers ? reply : NULL;
+}
+
+/* A service that waits for memory takes the room of one that stops. */
+static bool loses_its_place(const struct role_change *change, const xmlNode *stopped)
+{
+	const xmlDoc *reply = settle(draft_role(change, stopped, name_role(true)).cib, &stopped);
+
+	return reply && role_find_straggler(change, scheduler_final_status(reply), true);
 }
 
 /* Prints a warning if a stop may get a host fenced, and is true then. */
@@ -220,7 +219,7 @@ static bool warn_of_fencing(const struct role_change *change, const xmlNode *sta
 	for (int i = 0; i < change->primitives.count; i++) {
 		const char *id = change->primitives.word[i];
 		const char *risk = fencing_risk_suspect(
-			cib_find_primitive(role_cib(change), id), status_active_node(status, id));
+			cib_find_primitive(change->cib, id), status_active_node(status, id));
 
 		if (risk) {
 			cli_print_line(stdout, "Warning: %s.", risk);
@@ -230,77 +229,58 @@ static bool warn_of_fencing(const struct role_change *change, const xmlNode *sta
 	return false;
 }
 
-static enum exit_code check_prediction(struct role_change *change, const xmlDoc *before, bool runs)
+static enum exit_code check_prediction(struct role_change *change, bool runs)
 {
-	xmlDoc *cib = draft_role(change, role_cib(change), name_role(runs)).cib->doc;
-	xmlDoc *after = NULL, *final_cib = NULL;
-	struct words others = { 0 };
-	const char *straggler = NULL;
-	bool answers, stays_down = false;
+	xmlNode *cib = draft_role(change, change->cib, name_role(runs)).cib;
+	const xmlNode *final_cib;
+	const char *straggler;
+	const xmlDoc *after;
+	struct words others;
 
 	if (runs)
-		cleanup_simulate(xmlDocGetRootElement(cib), &change->cleaned);
-	answers = scheduler_settle(cib, &after, &final_cib);
-	if (answers) {
-		straggler = role_find_straggler(change, scheduler_final_status(after), runs);
-		others = list_interrupted(change, before, after);
-		stays_down = change->is_restart && change->is_active && !runs &&
-			     !change->needs_cleanup && loses_its_place(change, final_cib);
-	}
-	xmlFreeDoc(final_cib);
-	xmlFreeDoc(after);
-	if (!answers)
+		cleanup_simulate(cib, &change->cleaned);
+	after = settle(cib, &final_cib);
+	if (!after)
 		return cli_error(
 			0, "try a longer --timeout", "Pacemaker's scheduler does not answer");
+	straggler = role_find_straggler(change, scheduler_final_status(after), runs);
+	others = list_interrupted(change, after);
 	if (straggler)
 		return refuse_role(change, straggler, runs);
-	if (stays_down)
+	if (change->is_restart && change->is_active && !runs && !change->needs_cleanup &&
+		loses_its_place(change, final_cib))
 		return cli_error(0,
 			"relevo status shows which services wait for room; stop them first",
 			"'%s' could not start again after its stop", change->name);
 	if (others.count)
 		cli_print_line(stdout, "This also interrupts: %s", words_join(&others, ", "));
-	if ((runs || !warn_of_fencing(change, scheduler_status(before))) && !others.count)
+	if ((runs || !warn_of_fencing(change, scheduler_status(change->reply))) && !others.count)
 		return EXIT_OK;
 	return cli_confirm(role_options.yes || change->is_confirmed, NULL, stdout);
 }
 
-static enum exit_code check_managed(const struct role_change *change, const xmlNode *status)
+enum exit_code role_change_check_managed(struct role_change *change)
 {
-	for (int i = 0; i < change->resources.count; i++) {
-		const xmlNode *top = cib_find_top(role_cib(change), change->resources.word[i]);
+	char why[REASON_MAX];
+	int r = role_read_cluster(change, why);
 
-		if (fitness_require_managed(role_cib(change), status, xml_get(top, "id"), NULL) !=
-			EXIT_OK)
+	if (r < 0)
+		return cli_error(0, cluster_hint(r), "%s", why);
+	for (int i = 0; i < change->resources.count; i++) {
+		const xmlNode *top = cib_find_top(change->cib, change->resources.word[i]);
+
+		if (fitness_require_managed(change->cib, scheduler_status(change->reply),
+			    xml_get(top, "id"), NULL) != EXIT_OK)
 			return EXIT_REFUSED;
 	}
 	return EXIT_OK;
-}
-
-/* The scheduler's reply is for xmlFreeDoc(). */
-static enum exit_code read_managed(struct role_change *change, xmlDoc **ret_reply)
-{
-	char why[REASON_MAX];
-	int r = role_read_cluster(change, ret_reply, why);
-
-	return r < 0 ? cli_error(0, cluster_hint(r), "%s", why)
-		     : check_managed(change, scheduler_status(*ret_reply));
-}
-
-enum exit_code role_change_check_managed(struct role_change *change)
-{
-	xmlDoc *reply = NULL;
-	enum exit_code code = read_managed(change, &reply);
-
-	xmlFreeDoc(reply);
-	return code;
 }
 
 /* A VM cannot start while its DRBD resources are kept down by their failures. */
 static void list_cleaned(struct role_change *change, const xmlNode *status)
 {
 	struct cluster_state *cluster = arena_alloc(sizeof(*cluster));
-	bool is_read = cluster_state_read(cluster, role_cib(change), status, "") == 0;
+	bool is_read = cluster_state_read(cluster, change->cib, status, "") == 0;
 
 	for (int i = 0; i < change->primitives.count; i++) {
 		int number = is_read ? cluster_service_of(cluster, change->primitives.word[i]) : -1;
@@ -314,26 +294,22 @@ static void list_cleaned(struct role_change *change, const xmlNode *status)
 
 enum exit_code role_change_check(struct role_change *change, bool runs)
 {
-	xmlDoc *reply = NULL;
-	enum exit_code code = read_managed(change, &reply);
+	const xmlNode *status;
+	bool is_down;
 
-	if (code == EXIT_OK) {
-		list_cleaned(change, scheduler_status(reply));
-		change->is_active = role_find_straggler(change, scheduler_status(reply), false);
-		change->needs_cleanup =
-			role_find_straggler(change, scheduler_status(reply), true) &&
-			*role_describe_failures(change);
-	}
-	if (code == EXIT_OK && runs &&
-		(change->is_restart || role_find_straggler(change, scheduler_status(reply), true)))
-		code = start_guard_check(xmlDocGetRootElement(change->cib), &change->primitives);
-	if (code == EXIT_OK && runs)
-		start_guard_cancel_rewrites(
-			xmlDocGetRootElement(change->cib), &change->primitives, change->restart);
-	if (code == EXIT_OK)
-		code = check_prediction(change, reply, runs);
-	xmlFreeDoc(reply);
-	return code;
+	if (role_change_check_managed(change) != EXIT_OK)
+		return EXIT_REFUSED;
+	status = scheduler_status(change->reply);
+	list_cleaned(change, status);
+	is_down = role_find_straggler(change, status, true);
+	change->is_active = role_find_straggler(change, status, false);
+	change->needs_cleanup = is_down && *role_describe_failures(change);
+	if (runs && (change->is_restart || is_down) &&
+		start_guard_check(change->cib, &change->primitives) != EXIT_OK)
+		return EXIT_REFUSED;
+	if (runs)
+		start_guard_cancel_rewrites(change->cib, &change->primitives, change->restart);
+	return check_prediction(change, runs);
 }
 
 /*
@@ -342,7 +318,7 @@ enum exit_code role_change_check(struct role_change *change, bool runs)
  */
 static int write_role(const struct role_change *change, bool runs, char why[REASON_MAX])
 {
-	const xmlNode *base = draft_role(change, role_cib(change), "").cib;
+	const xmlNode *base = draft_role(change, change->cib, "").cib;
 	struct cib_draft draft = draft_role(change, base, name_role(runs));
 
 	return draft_commit(&draft, why);
@@ -371,15 +347,12 @@ enum exit_code role_change_run(const char *name, bool runs)
 	enum exit_code code = begin_change(&change, name, runs);
 
 	if (code == EXIT_OK && runs)
-		code = start_guard_delete_stale_bans(role_cib(&change), &change.primitives);
+		code = start_guard_delete_stale_bans(change.cib, &change.primitives);
 	if (code == EXIT_OK)
 		code = role_change_check(&change, runs);
 	if (code == EXIT_OK)
 		code = role_change_request(&change, runs);
 	if (code == EXIT_OK && change.restart->is_resumed)
 		operation_finish(change.restart);
-	if (code == EXIT_OK)
-		code = role_change_await(&change, runs);
-	role_change_free(&change);
-	return code;
+	return code == EXIT_OK ? role_change_await(&change, runs) : code;
 }

@@ -33,9 +33,8 @@
 			"A VM, a service of relevo serve with its addresses and load balancers, or any other service that relevo status lists." \
 	}
 
-/* Finds the service. For role_change_free(). */
+/* Finds the service. */
 enum exit_code role_change_begin(struct role_change *ret, const char *name);
-void role_change_free(struct role_change *change);
 
 /*
  * Asks Pacemaker's scheduler what the role would do. Refuses a role that would have no effect, and
@@ -43,7 +42,7 @@ void role_change_free(struct role_change *change);
  */
 enum exit_code role_change_check(struct role_change *change, bool runs);
 
-/* The part of that check that refuses a service in maintenance. */
+/* The part of that check that reads the cluster again, and refuses a service in maintenance. */
 enum exit_code role_change_check_managed(struct role_change *change);
 
 /* Writes the role. For a start, it first clears the failures of the service. */

@@ -24,8 +24,7 @@ static enum exit_code stop_and_request_start(struct role_change *change)
 	if (code == EXIT_OK && change->is_active)
 		code = role_change_await(change, false);
 	/* A restore or a removal may have begun meanwhile. */
-	if (code == EXIT_OK && start_guard_check(xmlDocGetRootElement(change->cib),
-				       &change->primitives) != EXIT_OK)
+	if (code == EXIT_OK && start_guard_check(change->cib, &change->primitives) != EXIT_OK)
 		code = EXIT_PROBLEM;
 	return code == EXIT_OK ? role_change_request(change, true) : code;
 }
@@ -37,24 +36,21 @@ static enum exit_code run_restart(char *const operands[])
 
 	change.is_restart = true;
 	if (code == EXIT_OK)
-		code = start_guard_delete_stale_bans(
-			xmlDocGetRootElement(change.cib), &change.primitives);
+		code = start_guard_delete_stale_bans(change.cib, &change.primitives);
 	if (code == EXIT_OK)
 		code = role_change_check(&change, true);
 	if (code == EXIT_OK)
 		code = role_change_check(&change, false);
-	if (code == EXIT_OK) {
-		operation_record(change.restart, session_self());
-		code = stop_and_request_start(&change);
-		if (code == EXIT_OK)
-			operation_finish(change.restart);
-		else
-			operation_abandon(change.restart);
+	if (code != EXIT_OK)
+		return code;
+	operation_record(change.restart, session_self());
+	code = stop_and_request_start(&change);
+	if (code != EXIT_OK) {
+		operation_abandon(change.restart);
+		return code;
 	}
-	if (code == EXIT_OK)
-		code = role_change_await(&change, true);
-	role_change_free(&change);
-	return code;
+	operation_finish(change.restart);
+	return role_change_await(&change, true);
 }
 
 static const struct argument_help argument_help[] = { ROLE_SERVICE_HELP, { 0 } };
