@@ -63,9 +63,9 @@ static void lists(void)
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		struct probe client = { 0 };
-		char bad[80];
 
-		same(probe_add_list(rows[i].list, &client, bad), rows[i].result, rows[i].list);
+		same(probe_add_list(rows[i].list, &client) ? -EINVAL : 0, rows[i].result,
+			rows[i].list);
 		same(client.count, rows[i].count, "... so many");
 		same_text(client.count ? client.targets[client.count - 1].name : "", rows[i].last,
 			"... the last one");
@@ -157,11 +157,11 @@ static void test_many_targets(void)
 {
 	struct probe client = { 0 };
 	struct rlimit limit = { 0 };
-	char word[32], bad[80];
+	char word[32];
 
 	for (int i = 1; i <= 40; i++) {
 		snprintf(word, sizeof(word), "127.0.2.%d", i);
-		probe_add_list(word, &client, bad);
+		probe_add_list(word, &client);
 	}
 	same(client.count, 40, "the list of targets grows");
 	same_text(client.targets[0].name, "127.0.2.1", "... and keeps the first");

@@ -19,6 +19,7 @@
 #include <sys/wait.h>
 
 #include "balancing/served.h"
+#include "balancing/service_settings.h"
 #include "base/file.h"
 #include "base/value.h"
 #include "cli/arena.h"
@@ -58,56 +59,20 @@ struct prober {
 	int count, slots;
 };
 
-/* Makes room for another target. Shared memory cannot grow in place. Returns 0 or -errno. */
-static int reserve_target(struct probe *probe)
+/* Adds a target, unless it is a duplicate. */
+static void probe_add_target(struct probe *probe, const struct prefix *address, long port)
 {
-	int capacity = probe->capacity ? 2 * probe->capacity : 4;
-	struct probe_target *larger;
+	struct probe_target target = { .address = *address, .port = (int)port };
 
-	if (probe->count < probe->capacity)
-		return 0;
-	larger = mmap(NULL, (size_t)capacity * sizeof(*larger), PROT_READ | PROT_WRITE,
-		MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-	if (larger == MAP_FAILED)
-		return -errno;
-	if (probe->targets) {
-		memcpy(larger, probe->targets, (size_t)probe->count * sizeof(*larger));
-		munmap(probe->targets, (size_t)probe->capacity * sizeof(*larger));
-	}
-	probe->targets = larger;
-	probe->capacity = capacity;
-	return 0;
-}
-
-/* Adds a target, unless it is a duplicate. Returns 0 or -errno: -EINVAL for an invalid port. */
-static int probe_add_target(struct probe *probe, const struct prefix *address, long port)
-{
-	struct prefix plain = *address;
-	struct probe_target *target;
-	char text[PREFIX_TEXT_MAX];
-	int r;
-
-	if (port < 0 || port > 65535)
-		return -EINVAL;
 	for (int i = 0; i < probe->count; i++)
 		if (prefix_same_address(&probe->targets[i].address, address) &&
 			probe->targets[i].port == port)
-			return 0;
-	r = reserve_target(probe);
-	if (r < 0)
-		return r;
-	target = &probe->targets[probe->count];
-	plain.length = PREFIX_NO_LENGTH;
-	target->address = plain;
-	target->port = (int)port;
-	prefix_format(&plain, text);
-	if (port == 0)
-		snprintf(target->name, sizeof(target->name), "%s", text);
-	else
-		snprintf(target->name, sizeof(target->name),
-			plain.family == AF_INET6 ? "[%s]:%ld" : "%s:%ld", text, port);
-	probe->count++;
-	return 0;
+			return;
+	target.address.length = PREFIX_NO_LENGTH;
+	target.name = prefix_format(&target.address, arena_alloc(PREFIX_TEXT_MAX));
+	if (port)
+		target.name = service_endpoint(target.name, arena_printf("%ld", port));
+	arena_append(probe->targets, probe->count, target);
 }
 
 /* Without a known port, use the discard port, on which hardly any host listens. */
@@ -300,10 +265,16 @@ int probe_start(struct probe *probe)
 	int slots = probe->count * ATTEMPTS, r = allow_sockets(slots);
 	struct pollfd *polled = arena_alloc((size_t)slots * sizeof(*polled));
 	struct attempt *attempts = arena_alloc((size_t)slots * sizeof(*attempts));
+	size_t size = (size_t)probe->count * sizeof(*probe->targets);
+	void *shared;
 	pid_t parent = getpid();
 
-	if (r < 0)
+	if (r < 0 || !probe->count)
 		return r;
+	shared = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	if (shared == MAP_FAILED)
+		return -errno;
+	probe->targets = memcpy(shared, probe->targets, size);
 	for (int i = 0; i < probe->count; i++)
 		if (probe->targets[i].answered)
 			probe->targets[i].answered = deadline_now();
@@ -482,32 +453,27 @@ static long find_address_port(const xmlNode *cib, const char *id, const struct p
 	return port;
 }
 
-int probe_add_resources(const xmlDoc *document, long port, struct probe *probe)
+void probe_add_resources(const xmlDoc *document, long port, struct probe *probe)
 {
 	const xmlNode *cib = xmlDocGetRootElement(document);
 	struct prefix address;
-	int r = 0;
 
 	cib_each_primitive (primitive, cib)
-		if (r == 0 && read_address(primitive, &address))
-			r = probe_add_target(probe, &address,
+		if (read_address(primitive, &address))
+			probe_add_target(probe, &address,
 				port ? port
 				     : find_address_port(cib, xml_get(primitive, "id"), &address));
-	return r;
 }
 
 /* Parses "192.0.2.1", "192.0.2.1:80", "2001:db8::1" or "[2001:db8::1]:80". */
 static int parse_endpoint(const char *word, struct prefix *address, long *port)
 {
-	char text[80];
-	char *colon;
+	char *text = (char *)arena_printf("%s", word), *colon = strrchr(text, ':');
 
-	snprintf(text, sizeof(text), "%s", word);
 	*port = 0;
 	if (prefix_parse(text, address) == 0)
 		return 0;
-	colon = strrchr(text, ':');
-	if (!colon || value_integer(colon + 1, port) < 0 || *port < 1)
+	if (!colon || value_integer(colon + 1, port) < 0 || *port < 1 || *port > 65535)
 		return -EINVAL;
 	*colon = '\0';
 	if (*text == '[' && colon[-1] == ']') {
@@ -517,20 +483,17 @@ static int parse_endpoint(const char *word, struct prefix *address, long *port)
 	return strchr(text, ':') ? -EINVAL : prefix_parse(text, address);
 }
 
-int probe_add_list(const char *list, struct probe *probe, char ret_bad[80])
+const char *probe_add_list(const char *list, struct probe *probe)
 {
-	while (*(list += strspn(list, ", "))) {
+	const struct words *words = words_split_list(list);
+
+	for (int i = 0; i < words->count; i++) {
 		struct prefix address;
 		long port;
-		int r;
 
-		snprintf(ret_bad, 80, "%.*s", (int)strcspn(list, ", "), list);
-		r = parse_endpoint(ret_bad, &address, &port);
-		if (r == 0)
-			r = probe_add_target(probe, &address, port);
-		if (r < 0)
-			return r;
-		list += strcspn(list, ", ");
+		if (parse_endpoint(words->word[i], &address, &port) < 0)
+			return words->word[i];
+		probe_add_target(probe, &address, port);
 	}
-	return 0;
+	return NULL;
 }

@@ -22,7 +22,7 @@ struct probe_outage {
 };
 
 struct probe_target {
-	char name[80]; /* for display, "192.0.2.100:80" */
+	const char *name; /* for display, "192.0.2.100:80" */
 	struct prefix address;
 	int port;  /* 0: unknown, and a refused connection counts as an answer */
 	bool http; /* an answer is an HTTP response with a status below 500 */
@@ -37,8 +37,8 @@ struct probe_target {
 
 /* A zeroed probe has no targets. */
 struct probe {
-	struct probe_target *targets; /* shared with the child process */
-	int count, capacity;
+	struct probe_target *targets; /* shared with the child process, once that runs */
+	int count;
 	pid_t pid;
 };
 
@@ -70,14 +70,13 @@ long probe_longest_outage(const struct probe_target *target, long long now);
 /*
  * Adds the addresses of all IP address resources. With `port` 0, uses the port of a service of
  * relevo serve, or of a load balancer whose configuration this node has, and otherwise no port.
- * Returns 0 or -errno.
  */
-int probe_add_resources(const xmlDoc *cib, long port, struct probe *probe);
+void probe_add_resources(const xmlDoc *cib, long port, struct probe *probe);
 
 /*
- * Adds a list such as "192.0.2.150:80 [2001:db8::1]:443,192.0.2.7". Returns 0, or -errno and the
- * invalid word in `ret_bad`.
+ * Adds a list such as "192.0.2.150:80 [2001:db8::1]:443,192.0.2.7". Returns NULL, or the invalid
+ * word.
  */
-int probe_add_list(const char *list, struct probe *probe, char ret_bad[80]);
+const char *probe_add_list(const char *list, struct probe *probe);
 
 #endif

@@ -206,6 +206,21 @@ enum exit_code relocate_check_conflicts(
 	return conflicts_check(xmlDocGetRootElement(cib), &intent, output);
 }
 
+enum exit_code relocate_predict(const struct relocation *relocation, xmlDoc *cib)
+{
+	struct service_moves *services = &relocation->record->services;
+	char why[REASON_MAX];
+	xmlDoc *reply = NULL;
+
+	if (scheduler_ask(cib, relocation->fence_target, &reply, why) < 0)
+		return cli_error(0, NULL, "cannot predict what would happen: %s", why);
+	for (int i = 0; i < services->count; i++)
+		services->each[i].change = MOVE_NONE;
+	service_moves_predict(services, reply);
+	xmlFreeDoc(reply);
+	return EXIT_OK;
+}
+
 enum exit_code relocate_start(struct relocation *relocation)
 {
 	xmlDoc *cib = session_cib();
@@ -392,29 +407,6 @@ static void edit_for_failback(const struct relocation *relocation, xmlDoc *cib)
 }
 
 /*
- * Sets the times of a failback that begins now, and asks the scheduler what it would do. Returns
- * the CIB that the scheduler was asked about, or NULL.
- */
-static xmlDoc *predict_failback(
-	struct relocation *relocation, struct service_moves *ret, char why[REASON_MAX])
-{
-	xmlDoc *cib = NULL, *reply = NULL;
-
-	relocate_set_failback_times(relocation);
-	cib = session_cib();
-	if (!cib) {
-		session_explain(why);
-		return NULL;
-	}
-	edit_for_failback(relocation, cib);
-	if (scheduler_ask(cib, NULL, &reply, why) < 0)
-		return NULL;
-	service_moves_begin(reply, ret);
-	service_moves_predict(ret, reply);
-	return cib;
-}
-
-/*
  * Finds out which services will return live. The failback begins even without an answer.
  * Reports it, and returns false if a VM would return to a host that cannot run it.
  */
@@ -422,17 +414,20 @@ static bool prepare_failback(struct relocation *relocation)
 {
 	struct service_moves predicted = { 0 };
 	char why[REASON_MAX];
-	xmlDoc *cib = predict_failback(relocation, &predicted, why);
-	bool may = !cib || failback_check_moves(relocation, &predicted, cib);
+	xmlDoc *cib;
 
+	relocate_set_failback_times(relocation);
 	relocation->migrations = (struct migrations){ 0 };
 	relocation->marker.migrations = "";
-	if (!cib)
+	cib = session_cib();
+	if (cib)
+		edit_for_failback(relocation, cib);
+	if ((cib ? service_moves_forecast(cib, &predicted, why) : session_explain(why)) < 0)
 		relocate_record_problem(relocation,
 			"the migrations of the failback are neither limited nor checked: %s", why);
-	else if (may)
+	else if (failback_check_moves(relocation, &predicted, cib))
 		relocate_plan_migrations(relocation, &predicted, cib, relocation->output);
-	if (!may)
+	else
 		return false;
 	/* The constraints must outlast each live migration, however short the limit is. */
 	relocation->constraints.failback_until +=

@@ -18,6 +18,9 @@ enum exit_code relocate_choose_site(struct relocation *relocation);
 enum exit_code relocate_check_conflicts(
 	const struct relocation *relocation, const xmlDoc *cib, FILE *output);
 
+/* Records what a modified CIB, and the loss of `fence_target`, would do to each service. */
+enum exit_code relocate_predict(const struct relocation *relocation, xmlDoc *cib);
+
 /*
  * The first change of a move, a drain or a drill: prepares its migrations. It checks for conflicts
  * again, because the user may have answered the prompt hours later.

@@ -38,20 +38,16 @@ struct takeover {
 	struct relocation_record record;
 };
 
-static bool is_same_command(const struct takeover *takeover)
+/* True if the present command is the one that completes the earlier one. */
+static bool finishes_earlier(const struct takeover *takeover)
 {
 	const struct relocation_marker *earlier = &takeover->earlier.marker;
 	const struct relocation_marker *present = takeover->resumption->command;
 
+	if (earlier->kind == RELOCATION_DRILL && takeover->resumption->ends_drill)
+		return true;
 	return earlier->kind == present->kind && host_name_equal(earlier->name, present->name) &&
 	       host_name_equal(earlier->detail, present->detail);
-}
-
-/* True if the present command is the one that completes the earlier one. */
-static bool finishes_earlier(const struct takeover *takeover)
-{
-	return is_same_command(takeover) || (takeover->earlier.marker.kind == RELOCATION_DRILL &&
-						    takeover->resumption->ends_drill);
 }
 
 /* True if the present command drains the drained node or site again, or ends its drain. */
@@ -375,9 +371,8 @@ static enum exit_code resume_earlier(struct resumption *resumption, const struct
 {
 	struct takeover *takeover = arena_alloc(sizeof(*takeover));
 	char why[REASON_MAX];
-	xmlDoc *reply = NULL;
 	enum exit_code code;
-	int r = scheduler_ask(NULL, NULL, &reply, why);
+	int r = service_moves_ask(NULL, &takeover->record.services, why);
 
 	if (r < 0)
 		return cli_error(0, cluster_hint(r), "%s", why);
@@ -390,7 +385,6 @@ static enum exit_code resume_earlier(struct resumption *resumption, const struct
 		.limit_ms = resumption->limit_ms,
 		.output = resumption->output,
 	};
-	service_moves_begin(reply, &takeover->record.services);
 	inherit_migrations(takeover);
 	code = resume(takeover);
 	resumption->failed |= *takeover->record.problem != '\0';

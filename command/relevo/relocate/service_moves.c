@@ -135,6 +135,25 @@ void service_moves_predict(struct service_moves *services, const xmlDoc *reply)
 		}
 }
 
+int service_moves_ask(xmlDoc *cib, struct service_moves *ret, char why[REASON_MAX])
+{
+	xmlDoc *reply = NULL;
+	int r = scheduler_ask(cib, NULL, &reply, why);
+
+	if (r == 0)
+		service_moves_begin(reply, ret);
+	return r;
+}
+
+int service_moves_forecast(xmlDoc *cib, struct service_moves *ret, char why[REASON_MAX])
+{
+	int r = service_moves_ask(cib, ret, why);
+
+	if (r == 0)
+		service_moves_predict(ret, ret->document);
+	return r;
+}
+
 void service_moves_update(struct service_moves *services, const xmlDoc *reply, long long when)
 {
 	const xmlNode *resources = xml_child(scheduler_status(reply), "resources");

@@ -6,6 +6,7 @@
 #ifndef RELEVO_SERVICE_MOVES_H
 #define RELEVO_SERVICE_MOVES_H
 
+#include "base/log.h"
 #include "cli/common.h"
 
 enum move_kind { MOVE_PRIMITIVE, MOVE_CLONE, MOVE_PROMOTED };
@@ -49,6 +50,12 @@ void service_moves_begin(xmlDoc *reply, struct service_moves *ret);
 
 /* Records what would happen to each service, from the scheduler's reply for a modified CIB. */
 void service_moves_predict(struct service_moves *services, const xmlDoc *reply);
+
+/* Begins with the scheduler's reply to a CIB (NULL: the live one). 0, or -errno and `why`. */
+int service_moves_ask(xmlDoc *cib, struct service_moves *ret, char why[REASON_MAX]);
+
+/* The same, and records what that reply would do to each service. */
+int service_moves_forecast(xmlDoc *cib, struct service_moves *ret, char why[REASON_MAX]);
 
 /* Records where each service runs. A change is dated `when`, in ms of CLOCK_MONOTONIC. */
 void service_moves_update(struct service_moves *services, const xmlDoc *reply, long long when);

@@ -77,8 +77,7 @@ struct move {
 
 	struct relocation_record record; /* `home` of its services is their target */
 	struct relocation run;
-	struct service_moves predicted; /* what the cluster will do to each service */
-	const char *description;        /* the same as text */
+	const char *description; /* what the cluster will do to each service */
 };
 
 static bool is_movable(const struct cluster_service *service)
@@ -293,24 +292,11 @@ static bool is_cluster_busy(const struct move *move)
 	return !move->name || move->count || is_named_service_moving(move);
 }
 
-/* Records the present and predicted place of each service. */
-static int predict_moves(xmlDoc *cib, struct service_moves *ret, char why[REASON_MAX])
-{
-	xmlDoc *reply = NULL;
-	int r = scheduler_ask(cib, NULL, &reply, why);
-
-	if (r < 0)
-		return r;
-	service_moves_begin(reply, ret);
-	service_moves_predict(ret, reply);
-	return 0;
-}
-
 /* Why the services cannot move now, or NULL. `preflight` is the result for their targets. */
 static const char *find_delay(struct move *move, const struct preflight *preflight)
 {
 	char why[REASON_MAX];
-	int r = predict_moves(NULL, &move->record.services, why);
+	int r = service_moves_forecast(NULL, &move->record.services, why);
 
 	if (preflight_blocks(preflight))
 		return preflight->reason;
@@ -486,11 +472,11 @@ static const struct words *list_cleaned(const struct move *move)
 static enum exit_code make_plan(struct move *move)
 {
 	xmlDoc *cib = arena_own_xml(xmlCopyDoc(move->query.cluster.cib->doc, 1)), *final_cib = NULL;
-	struct service_moves after = { 0 };
+	struct service_moves predicted = { 0 }, after = { 0 };
 	char why[REASON_MAX] = "no memory";
+	struct preflight preflight;
 	struct arena_text text;
-	FILE *to = arena_text_open(&text);
-	enum exit_code code;
+	FILE *to;
 
 	set_targets(move, &move->record.services);
 	relocate_set_failback_times(&move->run);
@@ -499,25 +485,21 @@ static enum exit_code make_plan(struct move *move)
 	timed_constraints_add(&move->run.constraints, &move->record.services, cib);
 	if (scheduler_final_cib(cib, &final_cib, why) == 0)
 		timed_constraints_strip(arena_own_xml(final_cib));
-	if (!final_cib || predict_moves(cib, &move->predicted, why) < 0 ||
-		predict_moves(final_cib, &after, why) < 0)
-		code = cli_error(0, NULL, "cannot predict what would happen: %s", why);
-	else
-		code = check_outcome(move, &after);
-	if (code == EXIT_OK)
-		code = migration_targets_check(&move->predicted, cib, false);
-	if (code == EXIT_OK)
-		code = migration_targets_check(&after, final_cib, false);
-	if (code == EXIT_OK) {
-		struct preflight preflight = check_targets(move);
-
-		describe_moves(move, &move->predicted, to);
-		describe_moves(move, &after, to);
-		relocate_plan_migrations(&move->run, &move->predicted, cib, to);
-		preflight_print_warnings(&preflight, to);
-	}
+	if (!final_cib || service_moves_forecast(cib, &predicted, why) < 0 ||
+		service_moves_forecast(final_cib, &after, why) < 0)
+		return cli_error(0, NULL, "cannot predict what would happen: %s", why);
+	if (check_outcome(move, &after) != EXIT_OK ||
+		migration_targets_check(&predicted, cib, false) != EXIT_OK ||
+		migration_targets_check(&after, final_cib, false) != EXIT_OK)
+		return EXIT_REFUSED;
+	preflight = check_targets(move);
+	to = arena_text_open(&text);
+	describe_moves(move, &predicted, to);
+	describe_moves(move, &after, to);
+	relocate_plan_migrations(&move->run, &predicted, cib, to);
+	preflight_print_warnings(&preflight, to);
 	move->description = arena_text_close(&text);
-	return code;
+	return EXIT_OK;
 }
 
 /*

@@ -24,7 +24,6 @@
 #include "cluster/host_health/host_fitness.h"
 #include "cluster/memory_use.h"
 #include "cluster/resource_status.h"
-#include "cluster/scheduler.h"
 #include "health/preflight.h"
 #include "health/preflight_live.h"
 #include "relocate/migration_estimate.h"
@@ -222,21 +221,12 @@ static enum exit_code check_health(
 static enum exit_code simulate_drain(const struct relocation *relocation,
 	void (*add)(const struct relocation *relocation, xmlNode *constraints))
 {
-	struct service_moves *services = &relocation->record->services;
 	xmlNode *cib = draft_begin(xmlDocGetRootElement(relocation->cib)).cib;
 	xmlNode *constraints = draft_section(cib, "constraints");
-	char why[REASON_MAX];
-	xmlDoc *reply = NULL;
 
 	remove_by_id_prefix(constraints, DRAIN_PREFIX); /* replace those of an earlier run */
 	add(relocation, constraints);
-	if (scheduler_ask(cib->doc, NULL, &reply, why) < 0)
-		return cli_error(0, NULL, "cannot predict what would happen: %s", why);
-	for (int i = 0; i < services->count; i++)
-		services->each[i].change = MOVE_NONE;
-	service_moves_predict(services, reply);
-	xmlFreeDoc(reply);
-	return EXIT_OK;
+	return relocate_predict(relocation, cib->doc);
 }
 
 /*
@@ -667,9 +657,10 @@ static enum exit_code run_action(struct relocation *relocation, const struct clu
 {
 	enum exit_code code = relocate_choose_site(relocation);
 
-	if (code != EXIT_OK || action >= DRAIN_END)
-		return code == EXIT_OK ? end_drain(relocation, action) : code;
-	code = check_health(relocation, query);
+	if (code == EXIT_OK && action >= DRAIN_END)
+		return end_drain(relocation, action);
+	if (code == EXIT_OK)
+		code = check_health(relocation, query);
 	return code == EXIT_OK ? drain_nodes(relocation, action, is_resumed) : code;
 }
 
@@ -684,18 +675,16 @@ static enum exit_code query_and_run(
 		.output = stdout,
 	};
 	struct cluster_query query;
-	xmlDoc *reply = NULL;
 	char why[REASON_MAX];
 	enum exit_code code;
 	int r;
 
 	record = (struct relocation_record){ .what = "drain", .name = marker->name };
 	if ((r = cluster_query_state(&query, why)) < 0 ||
-		(r = scheduler_ask(NULL, NULL, &reply, why)) < 0) {
+		(r = service_moves_ask(NULL, &record.services, why)) < 0) {
 		code = cli_error(0, cluster_hint(r), "%s", why);
 	} else {
 		relocation.cib = query.cluster.cib->doc;
-		service_moves_begin(reply, &record.services);
 		code = run_action(&relocation, &query, action, is_resumed);
 	}
 	cluster_query_free(&query);

@@ -205,18 +205,13 @@ static bool is_infinitely_sticky(const struct service_move *service, const xmlDo
 static enum exit_code predict_moves(struct relocation *relocation)
 {
 	struct service_moves *services = &relocation->record->services;
-	xmlDoc *cib = xmlCopyDoc((xmlDoc *)relocation->cib, 1), *reply = NULL;
-	char why[REASON_MAX];
-	int r, changes = 0;
+	xmlDoc *cib = arena_own_xml(xmlCopyDoc((xmlDoc *)relocation->cib, 1));
+	int changes = 0;
 
 	relocate_set_times(relocation);
 	timed_constraints_add(&relocation->constraints, services, cib);
-	r = scheduler_ask(cib, relocation->fence_target, &reply, why);
-	xmlFreeDoc(cib);
-	if (r < 0)
-		return cli_error(0, NULL, "cannot predict what would happen: %s", why);
-	service_moves_predict(services, reply);
-	xmlFreeDoc(reply);
+	if (relocate_predict(relocation, cib) != EXIT_OK)
+		return EXIT_REFUSED;
 	for (int i = 0; i < services->count; i++) {
 		const struct service_move *service = &services->each[i];
 
@@ -266,16 +261,14 @@ static enum exit_code prepare_drill(struct relocation *relocation, const struct 
 {
 	struct relocation_record *record = relocation->record;
 	static struct cluster_query query;
-	xmlDoc *reply = NULL;
 	char why[REASON_MAX];
 	enum exit_code code;
 	int r;
 
 	if ((r = cluster_query_run(&query, why)) < 0 ||
-		(r = scheduler_ask(NULL, NULL, &reply, why)) < 0)
+		(r = service_moves_ask(NULL, &record->services, why)) < 0)
 		return cli_error(0, cluster_hint(r), "%s", why);
 	relocation->cib = query.cluster.cib->doc;
-	service_moves_begin(reply, &record->services);
 	snprintf(record->from, sizeof(record->from), "%s", session_self());
 	relocation->fault = kind->fault;
 	code = kind->choose(relocation);
@@ -287,15 +280,11 @@ static enum exit_code prepare_drill(struct relocation *relocation, const struct 
 static enum exit_code set_up_probe(const struct relocation *relocation)
 {
 	struct probe *probe = &relocation->record->client;
-	char bad[80];
-	int r = probe_add_resources(relocation->cib, options.port, probe);
+	const char *bad;
 
-	if (r < 0)
-		return cli_error(-r, NULL, "cannot probe the cluster's addresses");
-	r = options.addresses ? probe_add_list(options.addresses, probe, bad) : 0;
-	if (r < 0 && r != -EINVAL)
-		return cli_error(-r, NULL, "cannot probe '%s'", bad);
-	if (r < 0)
+	probe_add_resources(relocation->cib, options.port, probe);
+	bad = probe_add_list(options.addresses ?: "", probe);
+	if (bad)
 		return cli_error(0, "ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT",
 			"'%s' is not an address that can be probed", bad);
 	probe_try_targets(probe);

@@ -144,12 +144,7 @@ static int stall_sbd(struct relocation *relocation)
 /* The address of a device, under the names that fence agents have for it. */
 static const char *find_address(const xmlNode *device)
 {
-	static const char *const names[] = { "ip", "ipaddr" };
-
-	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
-		if (*cib_parameter(device, names[i]))
-			return cib_parameter(device, names[i]);
-	return NULL;
+	return cib_parameter(device, *cib_parameter(device, "ip") ? "ip" : "ipaddr");
 }
 
 static enum exit_code check_blackout(struct relocation *relocation)
@@ -164,7 +159,7 @@ static enum exit_code check_blackout(struct relocation *relocation)
 		if (!fence_device_is_for_host(device, relocation->record->name) ||
 			fence_device_is_stopped(device))
 			continue;
-		if (!address)
+		if (!*address)
 			return cli_error(0, "stop that device for the drill",
 				"cannot make fence device '%s' unreachable: it has no parameter ip",
 				id);
