@@ -74,7 +74,6 @@ static const struct param rows[] = {
 };
 
 struct shutdown {
-	const char *self;
 	struct votes votes;   /* Corosync's members, which it knows even if Pacemaker hangs */
 	xmlDoc *cib;          /* NULL if Pacemaker does not answer */
 	struct words members; /* their names */
@@ -130,7 +129,7 @@ static const char *list_other_hosts(const struct shutdown *shutdown, bool reboot
 	for (int i = 0; i < shutdown->members.count; i++) {
 		const char *host = shutdown->members.word[i];
 
-		if (!host_name_equal(host, shutdown->self) &&
+		if (!host_name_equal(host, shutdown->plan.self) &&
 			words_contain(&shutdown->reboots, host) == reboot)
 			words_add(&hosts, host);
 	}
@@ -157,14 +156,14 @@ static void plan_waits(struct shutdown *shutdown, long end_ms)
 	struct plan_step *step;
 
 	if (shutdown->votes.count > 1) {
-		step = plan_add_step(plan, shutdown->self, "relevo_await_no_pacemaker");
+		step = plan_add_step(plan, plan->self, "relevo_await_no_pacemaker");
 		step->title = "waiting until Pacemaker has stopped on all members";
 		step->shows_output = true;
 		step->end_ms = end_ms;
 	}
 	if (options.linger) {
 		clock_gettime(CLOCK_BOOTTIME, &uptime);
-		step = plan_add_step(plan, shutdown->self, "relevo_await_uptime %ld",
+		step = plan_add_step(plan, plan->self, "relevo_await_uptime %ld",
 			(long)uptime.tv_sec + end_ms / 1000);
 		step->title = "waiting for nodes that may be cut off (--linger)";
 	}
@@ -195,7 +194,7 @@ static void plan_shutdown(struct shutdown *shutdown, long left_ms, long guests_m
 	plan_end(plan, list_other_hosts(shutdown, false), false, guests_ms + 8 * tenth + tenth / 2);
 	plan_end(plan, list_other_hosts(shutdown, true), true, guests_ms + 9 * tenth + tenth / 2);
 	/* This one has no time limit, because being late is better than staying on. */
-	plan_end(plan, shutdown->self, shutdown->reboots_self, 0);
+	plan_end(plan, plan->self, shutdown->reboots_self, 0);
 }
 
 /* The nodes that are not members. Without the CIB they come from corosync.conf. */
@@ -230,9 +229,9 @@ static enum exit_code cancel_shutdown(struct shutdown *shutdown)
 			missing.word[i]);
 	step->title = "starting Pacemaker";
 	shell_add(&step->run, "rm -f %s", STATE_DIR "/" SHUTDOWN_STATE);
-	plan_add_step(plan, shutdown->self, "relevo_await_online %s", shutdown->self);
+	plan_add_step(plan, plan->self, "relevo_await_online %s", plan->self);
 	/* No cluster may run yet that could be simulated. */
-	plan_add_commands(plan, shutdown->self,
+	plan_add_commands(plan, plan->self,
 		edit_unsimulated(edit_delete(
 			"//transient_attributes/*[nvpair/@name='" SHUTDOWN_ATTRIBUTE
 			"']/nvpair[@name='standby' or @name='" SHUTDOWN_ATTRIBUTE "']")))
@@ -259,9 +258,8 @@ static enum exit_code find_hosts(struct shutdown *shutdown, const struct deadlin
 			shutdown->votes.count, PLAN_HOSTS);
 	for (int i = 0; i < shutdown->votes.count; i++)
 		words_add(&shutdown->members, shutdown->votes.node[i].name);
-	shutdown->self = find_self(deadline);
 	shutdown->plan = (struct plan){ .subject = "cluster",
-		.self = shutdown->self,
+		.self = find_self(deadline),
 		.hosts = words_join(&shutdown->members, " "),
 		.best_effort = true };
 	return EXIT_OK;
@@ -287,7 +285,7 @@ static enum exit_code find_reboots(struct shutdown *shutdown)
 		}
 		words_add(&shutdown->reboots, shutdown->members.word[member]);
 		shutdown->reboots_self |=
-			host_name_equal(shutdown->members.word[member], shutdown->self);
+			host_name_equal(shutdown->members.word[member], shutdown->plan.self);
 	}
 	return EXIT_OK;
 }

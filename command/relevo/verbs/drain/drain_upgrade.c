@@ -67,10 +67,10 @@ static const char *const state_names[] = { "done", "wanted", "installed", "resta
 struct host {
 	const char *name;
 	enum upgrade_state state;
-	bool is_qnetd; /* it is no cluster node, but the host of qnetd */
-	bool selected; /* this command upgrades it */
-	bool drained;  /* an interrupted run has drained it */
-	char manager[16];
+	bool is_qnetd;                 /* it is no cluster node, but the host of qnetd */
+	bool selected;                 /* this command upgrades it */
+	bool drained;                  /* an interrupted run has drained it */
+	const struct manager *manager; /* the empty last row if it is unknown */
 	int packages;
 	bool needs_reboot;
 };
@@ -82,7 +82,8 @@ struct upgrade {
 	char cluster[256];    /* the name by which qnetd knows the cluster */
 	struct plan *printed; /* with --print: gets the steps, and nothing is run */
 	bool has_qdevice;
-	bool resumes; /* an earlier run has already upgraded some hosts */
+	bool resumes;         /* an earlier run has already upgraded some hosts */
+	bool has_handed_over; /* this node reboots, and another one resumes */
 };
 
 /* An installation counts only for the same --command. */
@@ -248,36 +249,24 @@ static enum exit_code record_reboot(struct upgrade *upgrade, struct host *host)
 	return code == EXIT_OK ? set_state(upgrade, host, STATE_REBOOTING) : code;
 }
 
-/* The host's package manager, or the empty last row if it is unknown. */
-static const struct manager *find_manager(const struct host *host)
-{
-	const struct manager *manager = managers;
-
-	while (manager->name && strcmp(manager->name, host->manager) != 0)
-		manager++;
-	return manager;
-}
-
 /* The shell program that upgrades a host, or NULL if none is known. */
 static const char *find_command(const struct host *host)
 {
-	const char *command = find_manager(host)->upgrade;
+	const char *command = host->manager->upgrade;
 
 	if (*drain_options.command)
 		return drain_options.command;
 	return command ? shell_program(shell_command("%p", words_split(command))) : NULL;
 }
 
-static const char *find_fetch(const struct host *host)
-{
-	return *drain_options.command ? NULL : find_manager(host)->fetch;
-}
-
 static void parse_reply(struct host *host, const char *text)
 {
-	char due[8] = "";
+	char manager[16] = "", due[8] = "";
 
-	sscanf(text, "%15s %d %7s", host->manager, &host->packages, due);
+	sscanf(text, "%15s %d %7s", manager, &host->packages, due);
+	host->manager = managers;
+	while (host->manager->name && strcmp(host->manager->name, manager) != 0)
+		host->manager++;
 	host->needs_reboot = *due;
 	if (host->state == STATE_INSTALLED && host->packages && !*drain_options.command)
 		host->state = STATE_PENDING; /* newer upgrades have appeared since */
@@ -569,8 +558,8 @@ static enum exit_code hand_over(struct upgrade *upgrade, struct host *host)
 	return EXIT_PROBLEM;
 }
 
-/* Reboots a node and waits for it. *ret_handed_over: it is this node, and another one resumes. */
-static enum exit_code reboot_node(struct upgrade *upgrade, struct host *host, bool *ret_handed_over)
+/* Reboots a node and waits for it, or hands over if it is this node. */
+static enum exit_code reboot_node(struct upgrade *upgrade, struct host *host)
 {
 	bool was_requested = host->state == STATE_REBOOTING;
 	enum exit_code code = was_requested ? EXIT_OK : record_reboot(upgrade, host);
@@ -581,7 +570,7 @@ static enum exit_code reboot_node(struct upgrade *upgrade, struct host *host, bo
 		return await_return(upgrade, host, was_requested);
 	if (was_requested && check_repeated_reboot(upgrade, host) != EXIT_OK)
 		return EXIT_PROBLEM;
-	*ret_handed_over = true;
+	upgrade->has_handed_over = true;
 	return hand_over(upgrade, host);
 }
 
@@ -617,13 +606,13 @@ static enum exit_code fetch_packages(const struct upgrade *upgrade, const struct
 {
 	struct commands commands = shell_command("relevo_create_lock " LOCK ".line");
 
-	if (!find_fetch(host))
+	if (*drain_options.command || !host->manager->fetch)
 		return EXIT_OK;
 	shell_add(&commands, "flock " LOCK ".line true");
 	shell_add(&commands, "relevo_await_apt");
 	if (host->drained) /* apt-get refuses to download while dpkg is interrupted */
 		shell_add(&commands, "relevo_finish_dpkg");
-	shell_add(&commands, "%p", words_split(find_fetch(host)));
+	shell_add(&commands, "%p", words_split(host->manager->fetch));
 	return run_step(
 		upgrade, host->name, commands, FETCH_MS, "its packages could not be downloaded");
 }
@@ -663,8 +652,7 @@ static enum exit_code restore_vote(const struct upgrade *upgrade, const struct h
 		"it has no vote from the quorum device");
 }
 
-static enum exit_code reboot_if_due(
-	struct upgrade *upgrade, struct host *host, bool *ret_handed_over)
+static enum exit_code reboot_if_due(struct upgrade *upgrade, struct host *host)
 {
 	struct commands precheck =
 		host->is_qnetd ? (struct commands){ 0 } : shell_command("relevo_check_reboot");
@@ -686,11 +674,10 @@ static enum exit_code reboot_if_due(
 	code = check_quorum(host->name);
 	if (code == EXIT_OK)
 		code = run_step(upgrade, host->name, precheck, QUERY_MS, "it does not restart");
-	return code == EXIT_OK ? reboot_node(upgrade, host, ret_handed_over) : code;
+	return code == EXIT_OK ? reboot_node(upgrade, host) : code;
 }
 
-static enum exit_code run_all_steps(
-	struct upgrade *upgrade, struct host *host, bool *ret_handed_over)
+static enum exit_code run_all_steps(struct upgrade *upgrade, struct host *host)
 {
 	bool is_installed = host->state == STATE_INSTALLED;
 	enum exit_code code = is_installed ? EXIT_OK : fetch_packages(upgrade, host);
@@ -703,11 +690,10 @@ static enum exit_code run_all_steps(
 		code = install_packages(upgrade, host);
 	if (code == EXIT_OK && !is_installed)
 		code = set_state(upgrade, host, STATE_INSTALLED);
-	return code == EXIT_OK ? reboot_if_due(upgrade, host, ret_handed_over) : code;
+	return code == EXIT_OK ? reboot_if_due(upgrade, host) : code;
 }
 
-static enum exit_code upgrade_host(
-	struct upgrade *upgrade, struct host *host, bool *ret_handed_over)
+static enum exit_code upgrade_host(struct upgrade *upgrade, struct host *host)
 {
 	bool is_idle = !host->packages && !host->needs_reboot && !host->drained;
 	enum exit_code code = EXIT_OK;
@@ -721,10 +707,10 @@ static enum exit_code upgrade_host(
 		code = check_quorum(NULL);
 	}
 	if (code == EXIT_OK && host->state != STATE_REBOOTING)
-		code = run_all_steps(upgrade, host, ret_handed_over);
+		code = run_all_steps(upgrade, host);
 	else if (code == EXIT_OK && !upgrade->printed)
-		code = reboot_node(upgrade, host, ret_handed_over);
-	if (code != EXIT_OK || *ret_handed_over)
+		code = reboot_node(upgrade, host);
+	if (code != EXIT_OK || upgrade->has_handed_over)
 		return code;
 	code = restore_vote(upgrade, host);
 	if (code == EXIT_OK)
@@ -734,11 +720,9 @@ static enum exit_code upgrade_host(
 
 static enum exit_code print_upgrade(struct upgrade *upgrade)
 {
-	bool handed_over = false;
-
 	upgrade->printed = arena_alloc(sizeof(*upgrade->printed));
 	for (struct host *host; (host = next_host(upgrade));)
-		upgrade_host(upgrade, host, &handed_over);
+		upgrade_host(upgrade, host);
 	plan_print(upgrade->printed, stdout);
 	return EXIT_OK;
 }
@@ -757,7 +741,6 @@ static enum exit_code upgrade_all_hosts(struct upgrade *upgrade)
 {
 	auto_close int lock = plan_open_lock(LOCK);
 	enum exit_code code = EXIT_OK;
-	bool handed_over = false;
 
 	if (lock < 0 || flock(lock, LOCK_EX | LOCK_NB) < 0)
 		return cli_error(errno, "only root may upgrade hosts, and one call at a time",
@@ -765,12 +748,13 @@ static enum exit_code upgrade_all_hosts(struct upgrade *upgrade)
 	for (int i = 0; i < upgrade->count && code == EXIT_OK; i++)
 		if (upgrade->host[i].selected && upgrade->host[i].state == STATE_PENDING)
 			code = set_state(upgrade, &upgrade->host[i], STATE_PENDING);
-	for (struct host *host; code == EXIT_OK && !handed_over && (host = next_host(upgrade));) {
-		code = upgrade_host(upgrade, host, &handed_over);
+	for (struct host *host;
+		code == EXIT_OK && !upgrade->has_handed_over && (host = next_host(upgrade));) {
+		code = upgrade_host(upgrade, host);
 		if (code != EXIT_OK)
 			report_stop(host);
 	}
-	if (code == EXIT_OK && !handed_over)
+	if (code == EXIT_OK && !upgrade->has_handed_over)
 		cli_print_line(stdout, "All hosts are done.");
 	return code == EXIT_OK ? EXIT_OK : EXIT_PROBLEM;
 }
