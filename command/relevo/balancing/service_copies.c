@@ -390,7 +390,8 @@ static struct commands remove_file(
 			arena_printf("# relevo service %s ", service->name));
 	service_note(
 		service, "your lines are kept on %s in %s.replaced", host->name, service->path);
-	return shell_command("%p relevo_keep_replaced %s", guard, service->path);
+	return shell_command(
+		"%p relevo_rename_if_present %s %s.replaced", guard, service->path, service->path);
 }
 
 /* A host that a balancer leaves may share /etc/relevo with the hosts that keep it. */

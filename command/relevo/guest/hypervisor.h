@@ -32,7 +32,7 @@ struct hypervisor {
 	const char *mac_prefix;
 
 	/* Functions of remote/scripts. Those of both hypervisors take the same arguments. */
-	const char *source_facts, *grow_disk, *announce_size, *remove_domain_state;
+	const char *grow_disk, *announce_size, *remove_domain_state;
 
 	const char *lacks[HYPERVISOR_FEATURES]; /* why, as a clause; NULL if it has the feature */
 };

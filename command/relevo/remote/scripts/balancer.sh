@@ -252,8 +252,3 @@ relevo_remove_marked() (
 		relevo_remove_replaced "$1"
 	fi
 )
-
-# FILE: renames a file with the user's additions.
-relevo_keep_replaced() (
-	[ ! -e "$1" ] || mv --backup=numbered "$1" "$1.replaced" || [ ! -e "$1" ]
-)

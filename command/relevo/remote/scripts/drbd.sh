@@ -174,13 +174,6 @@ relevo_drbd_check_still_in_sync() (
 	relevo_drbd_is_in_sync "$1" || relevo_fail "the replicas of '$1' are no longer in sync (drbdadm status)"
 )
 
-# RESOURCE...: prints those that are not UpToDate on this host.
-relevo_drbd_list_stale() (
-	for resource; do
-		[ "$(relevo_drbd_disk_state "$resource")" = UpToDate ] || printf ' %s' "$resource"
-	done
-)
-
 # RESOURCE...: prints those that have a disk on this host.
 relevo_drbd_list_attached() (
 	for resource; do

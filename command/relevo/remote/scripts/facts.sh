@@ -36,17 +36,13 @@ relevo_hypervisor_facts() (
 	fi
 )
 
-# True if the kernel lets a QEMU without privileges use io_uring, and QEMU was built with it.
+# Prints "yes" if the kernel lets a QEMU without privileges use io_uring, and QEMU was built with it.
 # Older kernels charge the rings to the limit of locked memory, which libvirt does not raise.
-relevo_has_io_uring() (
-	printf '%s\n' 5.12 "$(uname -r)" | sort -CV &&
-		! grep -qs '[12]' /proc/sys/kernel/io_uring_disabled &&
-		grep -qs liburing "$(command -v qemu-img)"
-)
-
 relevo_io_uring_facts() (
 	relevo_part uring
-	! relevo_has_io_uring || echo yes
+	printf '%s\n' 5.12 "$(uname -r)" | sort -CV || exit 0
+	! grep -qs '[12]' /proc/sys/kernel/io_uring_disabled || exit 0
+	! grep -qs liburing "$(command -v qemu-img)" || echo yes
 )
 
 # The host's volume groups.
@@ -169,13 +165,14 @@ relevo_definition() (
 	cat "$1" 2>/dev/null || :
 )
 
-# URI DOMAIN: a VM that is about to be taken over.
+# URI DOMAIN: a VM that is about to be taken over. A Xen VM has no snapshots.
 relevo_source_facts() (
 	relevo_part xml
 	virsh -c "$1" dumpxml --inactive --security-info "$2"
 	relevo_part state
 	virsh -c "$1" domstate "$2"
 	virsh -c "$1" dominfo "$2"
+	case $1 in [Xx][Ee][Nn]*) exit 0 ;; esac
 	relevo_part snapshots
 	virsh -c "$1" snapshot-list "$2" --name
 )

@@ -78,12 +78,6 @@ relevo_destroy_domain() (
 	! printf '%s\n' "$running" | grep -qxF -- "$2" || relevo_fail "$reason"
 )
 
-# URI FILTER
-relevo_check_filter() (
-	virsh -c "$1" nwfilter-dumpxml "$2" >/dev/null 2>&1 ||
-		relevo_fail "libvirt has no network filter '$2' (virsh nwfilter-define creates it)"
-)
-
 # URI MODEL
 relevo_check_security_model() (
 	virsh -c "$1" capabilities | grep -qF "<model>$2</model>" ||
@@ -138,18 +132,6 @@ relevo_check_vlan() (
 		relevo_fail "the bridge '$2' would ignore a VLAN tag (switch on its vlan_filtering, and allow the VLAN on its uplink)"
 )
 
-# BRIDGE
-relevo_check_open_vswitch() (
-	ovs-vsctl --timeout=10 br-exists "$1" 2>/dev/null ||
-		relevo_fail "'$1' is not a bridge of Open vSwitch (--bridge=NAME takes a Linux bridge instead)"
-)
-
-# NUMBER ELEMENT: only a CPU that is online has a topology.
-relevo_check_cpu_number() (
-	[ -e "/sys/devices/system/cpu/cpu$1/topology" ] ||
-		relevo_fail "its <$2> names CPU $1, which this host lacks (change or delete that cpuset)"
-)
-
 # FILE BYTES: leaves a tenth of a GiB for the cluster's own files.
 relevo_check_room() (
 	directory=$1
@@ -163,20 +145,9 @@ relevo_check_huge_pages() (
 		relevo_fail 'there are no huge pages (reserve them, or delete <hugepages>)'
 )
 
-# PATH ELEMENT
-relevo_check_device_path() (
-	[ -e "$1" ] || relevo_fail "there is no '$1', which its <$2> needs (create it, or delete that element)"
-)
-
 # PROGRAM REMEDY
 relevo_check_program() (
 	command -v "$1" >/dev/null || relevo_fail "there is no $1 ($2)"
-)
-
-# URI UUID
-relevo_check_secret() (
-	virsh -c "$1" secret-dumpxml "$2" >/dev/null 2>&1 ||
-		relevo_fail "libvirt lacks the secret $2 (virsh secret-define and secret-set-value copy it)"
 )
 
 # URI
@@ -375,11 +346,6 @@ relevo_undefine() (
 # FILE: removes a VM's UEFI variables, and the copies that its starts have kept.
 relevo_remove_variables() (
 	rm -f "$1" "$1.replaced" "$1.replaced".[1-4]
-)
-
-# PATH NEW_PATH: something that is at the new path already gets a numbered name.
-relevo_rename_if_present() (
-	[ ! -e "$1" ] || mv -T --backup=numbered "$1" "$2" || [ ! -e "$1" ]
 )
 
 # DOMAIN: removes what libvirt keeps under the VM's name. "web.logs.log" is the log of another VM.

@@ -34,9 +34,9 @@ relevo_check_active_network() (
 		relevo_fail "libvirt's network '$2' is off (virsh net-start, and net-autostart)"
 )
 
-# URI NETWORK: for a VM whose agent starts its networks.
-relevo_check_defined_network() (
-	virsh -c "$1" net-uuid "$2" >/dev/null 2>&1 || relevo_fail "libvirt has no network '$2' (virsh net-define creates it)"
+# URI COMMAND NAME LACK: the command of virsh fails if libvirt has no object of that name.
+relevo_check_libvirt_object() (
+	virsh -c "$1" "$2" "$3" >/dev/null 2>&1 || relevo_fail "$4"
 )
 
 # NAME OPTION KIND: KIND is "bridge" or "-". The administrator's hook may create the interface when the VM starts.
@@ -82,21 +82,33 @@ relevo_check_need() (
 	errors) relevo_check_file_errors "$3" ;;
 	migration) relevo_check_file_migration "$3" ;;
 	interface) relevo_check_interface "$3" "${4-}" "$2" ;;
-	defined-network) relevo_ask_libvirt relevo_check_defined_network "$2" "$3" ;;
+	defined-network) # for a VM whose agent starts its networks
+		relevo_ask_libvirt relevo_check_libvirt_object "$2" net-uuid "$3" "libvirt has no network '$3' (virsh net-define creates it)"
+		;;
 	network)
 		remedy=${4:+$4 takes a bridge instead}
 		relevo_ask_libvirt relevo_check_active_network "$2" "$3" "${remedy:-virsh net-define creates it}"
 		;;
-	filter) relevo_ask_libvirt relevo_check_filter "$2" "$3" ;;
-	secret) relevo_ask_libvirt relevo_check_secret "$2" "$3" ;;
+	filter)
+		relevo_ask_libvirt relevo_check_libvirt_object "$2" nwfilter-dumpxml "$3" "libvirt has no network filter '$3' (virsh nwfilter-define creates it)"
+		;;
+	secret)
+		relevo_ask_libvirt relevo_check_libvirt_object "$2" secret-dumpxml "$3" "libvirt lacks the secret $3 (virsh secret-define and secret-set-value copy it)"
+		;;
 	program) relevo_check_program "$2" "$3" ;;
-	device) relevo_check_device_path "$3" "$2" ;;
-	switch) relevo_check_open_vswitch "$3" ;;
+	device) [ -e "$3" ] || relevo_fail "there is no '$3', which its <$2> needs (create it, or delete that element)" ;;
+	switch)
+		ovs-vsctl --timeout=10 br-exists "$3" 2>/dev/null ||
+			relevo_fail "'$3' is not a bridge of Open vSwitch (--bridge=NAME takes a Linux bridge instead)"
+		;;
 	vlan) relevo_ask_libvirt relevo_check_vlan "$2" "$3" ;;
 	label) relevo_ask_libvirt relevo_check_security_model "$2" "$3" ;;
-	cpu) relevo_check_cpu_number "$3" "$2" ;;
+	cpu) # only one that is online has a topology
+		[ -e "/sys/devices/system/cpu/cpu$3/topology" ] ||
+			relevo_fail "its <$2> names CPU $3, which this host lacks (change or delete that cpuset)"
+		;;
 	pages) relevo_check_huge_pages ;;
-	grub) relevo_xen_check_grub "$3" ;;
+	grub) [ -e "$3" ] || relevo_fail "there is no '$3' (install the package grub-xen-host)" ;;
 	pygrub) relevo_xen_check_pygrub ;;
 	qemu) relevo_xen_check_qemu ;;
 	uefi) relevo_check_uefi "$2" ;;

@@ -188,7 +188,8 @@ relevo_replicas_accept() (
 		*) relevo_fail "$resource is known to be out of date here, so $service stays stopped" ;;
 		esac
 	done
-	for resource in $(relevo_drbd_list_stale "$@"); do
+	for resource; do
+		[ "$(relevo_drbd_disk_state "$resource")" != UpToDate ] || continue
 		lock=/run/relevo/accept-$resource.lock
 		relevo_await 30 3 relevo_drbd_promote_briefly "$resource" flock "$lock" ||
 			relevo_fail "DRBD refuses $resource: /usr/lib/drbd/mirror-fence-peer --explain $resource"

@@ -133,6 +133,11 @@ relevo_remove_replaced() (
 	rm -f "$1" "$1.$(uname -n).new"
 )
 
+# PATH NEW_PATH: something that is at the new path already gets a numbered name.
+relevo_rename_if_present() (
+	[ ! -e "$1" ] || mv -T --backup=numbered "$1" "$2" || [ ! -e "$1" ]
+)
+
 # HOST DIRECTORY PATH...: copies those of the paths that exist, with their owners, which scp drops.
 relevo_copy_existing() (
 	host=$1 directory=$2 archive=$(mktemp -p /run)

@@ -41,11 +41,6 @@ relevo_xen_check_qemu() (
 		relevo_fail "AppArmor forbids libvirtd to start QEMU (add the line '$program PUx,' to /etc/apparmor.d/local/usr.sbin.libvirtd, and run apparmor_parser -r /etc/apparmor.d/usr.sbin.libvirtd)"
 )
 
-# PATH
-relevo_xen_check_grub() (
-	[ -e "$1" ] || relevo_fail "there is no '$1' (install the package grub-xen-host)"
-)
-
 relevo_xen_check_pygrub() (
 	for program in /usr/lib*/xen*/bin/pygrub; do
 		[ ! -x "$program" ] || exit 0
@@ -84,15 +79,6 @@ relevo_xen_grow_disk() (
 relevo_xen_announce_size() (
 	size=$(relevo_xen_size "$4")
 	relevo_xen_grow_disk "$1" "$2" "$3" "$size"
-)
-
-# URI DOMAIN: as relevo_source_facts. A Xen VM has no snapshots.
-relevo_xen_source_facts() (
-	relevo_part xml
-	virsh -c "$1" dumpxml --inactive --security-info "$2"
-	relevo_part state
-	virsh -c "$1" domstate "$2"
-	virsh -c "$1" dominfo "$2"
 )
 
 # DOMAIN: removes what libvirt and Xen keep under the VM's name. "web.logs.log" is the log of another VM.

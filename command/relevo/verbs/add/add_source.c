@@ -213,8 +213,7 @@ enum exit_code add_read_source(struct add *add)
 	if (add_options.from && !ssh_arguments())
 		return cli_error(0, "such as qemu+ssh://kvm1/system",
 			"--from needs a libvirt URI that uses ssh");
-	call.commands = shell_command("%s %s %s", hypervisor_of_uri(source_uri(add))->source_facts,
-		source_uri(add), add->name);
+	call.commands = shell_command("relevo_source_facts %s %s", source_uri(add), add->name);
 	host_call_all(add->guest.self, &call, 1, &deadline);
 	arena_own(call.text);
 	if (call.status != 0)
