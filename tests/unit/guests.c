@@ -218,7 +218,7 @@ static void test_remove_two(void)
 		struct drbd_replica *replica = &guest.replica[guest.replicas++];
 
 		*replica = guest.replica[i];
-		strcpy(replica->mirror, "r1");
+		replica->mirror = "r1";
 		replica->line = 1;
 	}
 	strcpy(guest.mirror[guest.mirrors++], "r1");
@@ -567,7 +567,7 @@ static void test_many_volumes(int count)
 	char config[8192] = "<config><resource name='r0'><host name='a'>";
 	char proc[8192] = "version: 8.4.11 (api:1/proto:86-101)\n";
 	struct host_facts facts = { .host = "a", .states = proc };
-	struct drbd drbd;
+	const struct drbd *drbd;
 
 	for (int i = 0; i < count; i++) {
 		snprintf(config + strlen(config), sizeof(config) - strlen(config),
@@ -578,8 +578,8 @@ static void test_many_volumes(int count)
 	}
 	strcat(config, "</host></resource></config>");
 	facts.drbd = xml_read(config, strlen(config));
-	ok(drbd_read_host_state(&facts, "r0", &drbd) && drbd.disk == DRBD_INCONSISTENT,
-		"the last of %d volumes counts", count);
+	drbd = drbd_host_state(&facts, "r0");
+	ok(drbd && drbd->disk == DRBD_INCONSISTENT, "the last of %d volumes counts", count);
 	same(drbd_has_too_many_volumes(&facts, "r0"), count > 64,
 		"... and more than 64 are too many");
 	xmlFreeDoc(facts.drbd);

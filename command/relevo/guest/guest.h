@@ -45,10 +45,10 @@ struct guest_disk {
 /* One volume of a DRBD resource on one host. */
 struct drbd_replica {
 	const struct host_facts *host;
-	char mirror[DRBD_NAME_MAX];
+	const char *mirror;
 	int number, minor;
-	char backing[256], meta[256]; /* devices; "" if diskless, or for internal metadata */
-	char file[256];               /* the resource's configuration file; it begins at `line` */
+	const char *backing, *meta; /* devices; "" if diskless, or for internal metadata */
+	const char *file;           /* the resource's configuration file; it begins at `line` */
 	int line;
 };
 

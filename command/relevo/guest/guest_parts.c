@@ -196,27 +196,19 @@ static bool is_tagged(const struct guest *guest, const struct host_volume *volum
 
 static void read_replica(struct guest *guest, const struct host_facts *host, const xmlNode *volume)
 {
-	const xmlNode *resource = volume->parent->parent;
+	const char *backing = xml_text(xml_child(volume, "disk"));
+	const char *meta = xml_text(xml_child(volume, "meta-disk"));
 	struct drbd_replica replica = {
 		.host = host,
+		.mirror = drbd_volume_resource(volume),
 		.number = atoi(xml_get(volume, "vnr")),
 		.minor = atoi(xml_get(xml_child(volume, "device"), "minor")),
+		.backing = strcmp(backing, "none") == 0 ? "" : backing,
+		.meta = strcmp(meta, "internal") == 0 ? "" : meta,
 	};
 
-	snprintf(replica.mirror, sizeof(replica.mirror), "%s", xml_get(resource, "name"));
-	xml_copy_text(replica.backing, sizeof(replica.backing), xml_child(volume, "disk"));
-	xml_copy_text(replica.meta, sizeof(replica.meta), xml_child(volume, "meta-disk"));
-	if (strcmp(replica.meta, "internal") == 0)
-		*replica.meta = '\0';
-	if (strcmp(replica.backing, "none") == 0)
-		*replica.backing = '\0';
-	snprintf(replica.file, sizeof(replica.file), "%s",
-		drbd_config_file(resource, &replica.line));
-	/* A path that fills its buffer may be truncated, and then names something else. */
-	if (guest->replicas < GUEST_REPLICAS &&
-		strlen(replica.backing) + 1 < sizeof(replica.backing) &&
-		strlen(replica.meta) + 1 < sizeof(replica.meta) &&
-		strlen(replica.file) + 1 < sizeof(replica.file))
+	replica.file = drbd_config_file(volume->parent->parent, &replica.line);
+	if (guest->replicas < GUEST_REPLICAS)
 		guest->replica[guest->replicas++] = replica;
 	else
 		guest->too_large = true;

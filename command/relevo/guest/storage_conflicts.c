@@ -29,14 +29,10 @@ static bool is_nested(struct disk_places *places, const struct disk_place *place
 static struct words list_keys(struct disk_places *places, const char *path)
 {
 	const struct disk_place *place = disk_place_of(places, path);
-	const char *const names[] = { place->path, place->real };
 	struct words keys = { 0 };
-	struct volume_id volume;
 
-	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
-		words_add(&keys, volume_parse(names[i], &volume)
-					 ? arena_printf("%s/%s", volume.group, volume.name)
-					 : names[i]);
+	words_add(&keys, volume_key(place->path));
+	words_add(&keys, volume_key(place->real));
 	if (!*place->key)
 		return keys;
 	words_add(&keys, place->key);

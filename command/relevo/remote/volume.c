@@ -57,3 +57,11 @@ bool volume_same(const char *one, const char *other)
 	return volume_parse(one, &first) && volume_parse(other, &second) &&
 	       strcmp(first.group, second.group) == 0 && strcmp(first.name, second.name) == 0;
 }
+
+const char *volume_key(const char *path)
+{
+	struct volume_id volume;
+
+	return volume_parse(path, &volume) ? arena_printf("%s/%s", volume.group, volume.name)
+					   : path;
+}

@@ -15,4 +15,7 @@ bool volume_parse(const char *path, struct volume_id *ret);
 /* True if both paths are equal or name the same volume. An empty path matches nothing. */
 bool volume_same(const char *one, const char *other);
 
+/* Paths for which volume_same() is true have the same key. */
+const char *volume_key(const char *path);
+
 #endif

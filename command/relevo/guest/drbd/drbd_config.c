@@ -13,7 +13,7 @@
 
 const xmlNode *drbd_config_next(const xmlDoc *config, const xmlNode *last)
 {
-	const xmlNode *root = config ? xmlDocGetRootElement(config) : NULL;
+	const xmlNode *root = xmlDocGetRootElement(config);
 	const xmlNode *file = last ? last->parent : root;
 	const xmlNode *next = last ? xml_next(last, "resource") : xml_child(root, "resource");
 
@@ -22,11 +22,6 @@ const xmlNode *drbd_config_next(const xmlDoc *config, const xmlNode *last)
 		next = xml_child(file, "resource");
 	}
 	return next;
-}
-
-static const xmlNode *get_root(const xmlDoc *config)
-{
-	return config ? xmlDocGetRootElement(config) : NULL;
 }
 
 static const xmlNode *next_resource(const xmlNode *root, const xmlNode *last)
@@ -43,7 +38,7 @@ const xmlNode *drbd_config_find(const xmlDoc *config, const char *name)
 {
 	static const struct xml_index by_name = { .next = next_resource, .add_keys = add_name };
 
-	xml_each_candidate (resource, &by_name, get_root(config), name)
+	xml_each_candidate (resource, &by_name, xmlDocGetRootElement(config), name)
 		if (xml_is(resource, "name", name))
 			return resource;
 	return NULL;
@@ -114,7 +109,7 @@ bool drbd_has_too_many_volumes(const struct host_facts *facts, const char *resou
 	return count > DRBD_VOLUMES;
 }
 
-bool drbd_read_host_state(const struct host_facts *facts, const char *resource, struct drbd *ret)
+static bool read_state(const struct host_facts *facts, const char *resource, struct drbd *ret)
 {
 	const xmlNode *host = drbd_config_own_host(drbd_config_find(facts->drbd, resource), facts);
 	int minors[DRBD_VOLUMES], count = 0;
@@ -140,7 +135,7 @@ const struct drbd *drbd_host_state(const struct host_facts *facts, const char *r
 {
 	struct drbd *state = arena_alloc(sizeof(*state));
 
-	return facts && drbd_read_host_state(facts, resource, state) ? state : NULL;
+	return facts && read_state(facts, resource, state) ? state : NULL;
 }
 
 const struct drbd_peer *drbd_host_peer(
@@ -268,12 +263,9 @@ static void add_devices(struct xml_keys *keys, const xmlNode *resource)
 	xml_each (host, resource, "host")
 		xml_each (volume, host, "volume") {
 			const xmlNode *device = xml_child(volume, "device");
-			char key[PATH_MAX];
 
-			snprintf(key, sizeof(key), "%d", atoi(xml_get(device, "minor")));
-			xml_keys_add(keys, key);
-			xml_copy_text(key, sizeof(key), device);
-			xml_keys_add(keys, key);
+			xml_keys_add(keys, arena_printf("%d", atoi(xml_get(device, "minor"))));
+			xml_keys_add(keys, xml_text(device));
 		}
 }
 
@@ -283,62 +275,38 @@ const xmlNode *drbd_config_device(
 	static const struct xml_index by_device = { .next = next_resource,
 		.add_keys = add_devices };
 	const struct drbd_device_name name = drbd_parse_device(path);
-	char minor_key[16], path_key[16];
-	const char *const keys[] = { path, minor_key, *name.resource ? name.resource : path_key,
-		NULL };
+	const char *const keys[] = { path, arena_printf("%d", minor),
+		*name.resource ? name.resource : arena_printf("%d", name.minor), NULL };
 	const xmlNode *resource = NULL;
 
 	if (strncmp(path, BY_DISK, strlen(BY_DISK)) == 0 && minor < 0)
 		return drbd_config_backing(
 			config, host, arena_printf("/dev/%s", path + strlen(BY_DISK)));
-	snprintf(minor_key, sizeof(minor_key), "%d", minor);
-	snprintf(path_key, sizeof(path_key), "%d", name.minor);
-	while ((resource = xml_lookup_any(&by_device, get_root(config), keys, resource)))
+	while ((resource =
+			xml_lookup_any(&by_device, xmlDocGetRootElement(config), keys, resource)))
 		xml_each (volume, drbd_config_host(resource, host), "volume")
 			if (is_device(volume, path, minor))
 				return volume;
 	return NULL;
 }
 
-/* Paths for which volume_same() is true have the same key. */
-static void format_disk_key(const char *path, char ret[PATH_MAX])
-{
-	struct volume_id volume;
-
-	if (volume_parse(path, &volume))
-		snprintf(ret, PATH_MAX, "%s/%s", volume.group, volume.name);
-	else
-		snprintf(ret, PATH_MAX, "%s", path);
-}
-
 static void add_backing_disks(struct xml_keys *keys, const xmlNode *resource)
 {
 	xml_each (host, resource, "host")
-		xml_each (volume, host, "volume") {
-			char path[PATH_MAX], key[PATH_MAX];
-
-			xml_copy_text(path, sizeof(path), xml_child(volume, "disk"));
-			format_disk_key(path, key);
-			xml_keys_add(keys, key);
-		}
+		xml_each (volume, host, "volume")
+			xml_keys_add(keys, volume_key(xml_text(xml_child(volume, "disk"))));
 }
 
 const xmlNode *drbd_config_backing(const xmlDoc *config, const char *host, const char *path)
 {
 	static const struct xml_index by_disk = { .next = next_resource,
 		.add_keys = add_backing_disks };
-	char key[PATH_MAX];
+	const char *key = volume_key(path);
 
-	format_disk_key(path, key);
-	xml_each_candidate (resource, &by_disk, get_root(config), key) {
-		xml_each (volume, drbd_config_host(resource, host), "volume") {
-			char backing[PATH_MAX];
-
-			xml_copy_text(backing, sizeof(backing), xml_child(volume, "disk"));
-			if (volume_same(backing, path))
+	xml_each_candidate (resource, &by_disk, xmlDocGetRootElement(config), key)
+		xml_each (volume, drbd_config_host(resource, host), "volume")
+			if (volume_same(xml_text(xml_child(volume, "disk")), path))
 				return volume;
-		}
-	}
 	return NULL;
 }
 

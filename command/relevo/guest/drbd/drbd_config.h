@@ -39,13 +39,10 @@ const xmlNode *drbd_config_own_host(const xmlNode *resource, const struct host_f
 bool drbd_has_too_many_volumes(const struct host_facts *facts, const char *resource);
 
 /*
- * Parses the state of a resource from a host's facts. Returns false if it is not up there. With too
- * many volumes it also returns false, except on DRBD 8.4: there `disk` is the worst of all volumes,
- * and the rest describes only the first DRBD_VOLUMES.
+ * The state of a resource in a host's facts, in the arena. NULL if it is not up there, or `facts`
+ * is NULL. With too many volumes it is also NULL, except on DRBD 8.4: there `disk` is the worst of
+ * all volumes, and the rest describes only the first DRBD_VOLUMES.
  */
-bool drbd_read_host_state(const struct host_facts *facts, const char *resource, struct drbd *ret);
-
-/* The same in the arena; NULL if the resource is not up there, or `facts` is NULL. */
 const struct drbd *drbd_host_state(const struct host_facts *facts, const char *resource);
 
 /* What a host knows of its connection to another host, or NULL. */

@@ -151,11 +151,10 @@ struct commands drbd_remove_resource(const struct guest *guest, int host, const 
 {
 	struct commands commands = { 0 };
 
-	for (int i = 0; i < guest->replicas && !commands.text; i++) {
-		const struct drbd_replica *replica = &guest->replica[i];
+	guest_each_replica (replica, guest) {
 		struct drbd_lines lines;
 
-		if (replica->host != &guest->facts[host] ||
+		if (commands.text || replica->host != &guest->facts[host] ||
 			strcmp(replica->mirror, resource) != 0 ||
 			drbd_resource_lines(guest, replica, &lines) < 0)
 			continue;
@@ -178,14 +177,12 @@ void drbd_plan_tiebreaker_removal(
 		config = drbd_config_find(guest->facts[i].drbd, resource);
 	cib_each_node (node, xmlDocGetRootElement(guest->cib)) {
 		const char *name = xml_get(node, "uname");
-		auto_free char *reply = NULL;
 
 		if (guest_host_number(guest, name) >= 0 ||
 			!drbd_host_is_diskless(drbd_config_host(config, name)))
 			continue;
-		reply = host_run(guest->self, name,
-			shell_command("relevo_drbd_has_own_file %s", resource), 20000, NULL);
-		if (reply)
+		if (arena_own(host_run(guest->self, name,
+			    shell_command("relevo_drbd_has_own_file %s", resource), 20000, NULL)))
 			plan_add_step(plan, name, "relevo_drbd_remove_unfinished %s", resource)
 				->no_rollback = true;
 		else

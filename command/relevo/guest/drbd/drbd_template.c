@@ -63,11 +63,6 @@ const struct drbd_risky_option drbd_risky_options[] = {
 	{ 0 },
 };
 
-static const struct option_group error_options_9[] = {
-	{ "disk", "on-io-error", NULL },
-	{ "options", "on-no-data-accessible", NULL },
-};
-
 static const struct option_group quorum_options = { "options",
 	"on-no-quorum on-suspended-primary-outdated", NULL };
 
@@ -159,11 +154,13 @@ static void write_protection(FILE *to, const char *section, const struct new_drb
 		write_guarantee(to, section, mirror->model, common);
 		return;
 	}
-	for (size_t i = 0; i < ARRAY_SIZE(error_options_9); i++)
-		if (strcmp(error_options_9[i].section, section) == 0)
-			write_group(to, &error_options_9[i], mirror->model, common);
+	if (strcmp(section, "disk") == 0)
+		write_group(to, &(struct option_group){ section, "on-io-error", NULL },
+			mirror->model, common);
 	if (strcmp(section, "options") != 0)
 		return;
+	write_group(to, &(struct option_group){ section, "on-no-data-accessible", NULL },
+		mirror->model, common);
 	fputs("\t\tauto-promote no;\n", to);
 	if (has_tiebreaker) {
 		fputs("\t\tquorum majority;\n", to);
@@ -177,12 +174,10 @@ static void write_section(FILE *to, const char *section, const struct new_drbd *
 	const struct host_facts *facts)
 {
 	const xmlNode *common = xml_child(xmlDocGetRootElement(facts->drbd), "common");
-	auto_free char *options = NULL;
-	size_t size;
-	FILE *list = open_memstream(&options, &size);
+	struct arena_text text;
+	FILE *list = arena_text_open(&text);
+	const char *options;
 
-	if (!list)
-		abort();
 	write_protection(list, section, mirror, common, atoi(facts->module) >= 9);
 	for (size_t i = 0; i < ARRAY_SIZE(option_groups); i++)
 		if (strcmp(option_groups[i].section, section) == 0)
@@ -191,8 +186,8 @@ static void write_section(FILE *to, const char *section, const struct new_drbd *
 		if (mirror->like && strcmp(risky->section, section) == 0)
 			write_group(list, &(struct option_group){ section, risky->name, NULL },
 				mirror->model, common);
-	fclose(list);
-	if (size)
+	options = arena_text_close(&text);
+	if (*options)
 		fprintf(to, "\t%s {\n%s\t}\n", section, options);
 }
 
@@ -221,12 +216,9 @@ const char *drbd_template_write(const struct guest *guest, const struct new_drbd
 {
 	static const char *const sections[] = { "options", "net", "disk", "startup", "handlers" };
 	const char *disk = arena_printf("/dev/%s/%s", mirror->group, mirror->volume), *names[2];
-	auto_free char *text = NULL;
-	size_t size;
-	FILE *to = open_memstream(&text, &size);
+	struct arena_text text;
+	FILE *to = arena_text_open(&text);
 
-	if (!to)
-		abort();
 	fprintf(to, "resource %s {\n\tdevice /dev/drbd%d;\n\tmeta-disk %s;\n",
 		format_value(mirror->name, mirror->quote_names), mirror->minor,
 		format_value(arena_printf("%s.md", disk), false));
@@ -250,6 +242,5 @@ const char *drbd_template_write(const struct guest *guest, const struct new_drbd
 	if (mirror->tiebreaker.node)
 		write_connections(to, mirror, names);
 	fputs("}\n", to);
-	fclose(to);
-	return arena_printf("%s", text);
+	return arena_text_close(&text);
 }
