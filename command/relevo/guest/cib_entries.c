@@ -4,8 +4,6 @@
  */
 #include "guest/cib_entries.h"
 
-#include <err.h>
-
 #include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/replica_state.h"
@@ -94,12 +92,9 @@ static void raise_failure_timeout(const struct cib_entries *entries, xmlNode *pr
 {
 	/* The cluster's defaults apply to a copy that belongs to the CIB's document. */
 	xmlNode *copy = xmlDocCopyNode(primitive, entries->cib->doc, 1);
-	long given_s, needed_s;
+	long given_s = cib_failure_timeout(copy);
+	long needed_s = cib_least_failure_timeout(copy, cib_longest_timeout(entries->cib));
 
-	if (!copy)
-		err(EXIT_REFUSED, "relevo");
-	given_s = cib_failure_timeout(copy);
-	needed_s = cib_least_failure_timeout(copy, cib_longest_timeout(entries->cib));
 	xmlFreeNode(copy);
 	if (given_s > 0 && given_s < needed_s)
 		entries_set(entries, primitive, "meta_attributes", "failure-timeout",

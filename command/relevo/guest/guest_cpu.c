@@ -82,23 +82,17 @@ void guest_choose_machine(xmlNode *domain, const struct capabilities *hosts)
 
 const char *guest_find_host_without(const struct guest *guest, const char *machine)
 {
-	struct host_call calls[PLAN_HOSTS] = { 0 };
-	struct deadline deadline = deadline_in(BASELINE_MS);
-	const char *host = NULL;
+	const struct words hosts = { (const char **)guest->hosts, guest->count };
+	const struct host_call *calls = host_ask_each(guest->self, &hosts,
+		shell_command("relevo_list_machines %s", hypervisor_kvm.uri), BASELINE_MS);
 
-	for (int i = 0; i < guest->count; i++)
-		calls[i] = (struct host_call){ .host = guest->hosts[i],
-			.commands = shell_command("relevo_list_machines %s", hypervisor_kvm.uri) };
-	host_call_all(guest->self, calls, guest->count, &deadline);
 	for (int i = 0; i < guest->count; i++) {
 		const struct words *machines = words_split(calls[i].text);
 
-		if (!host && calls[i].status == 0 && machines->count &&
-			!words_contain(machines, machine))
-			host = guest->hosts[i];
-		free(calls[i].text);
+		if (calls[i].status == 0 && machines->count && !words_contain(machines, machine))
+			return guest->hosts[i];
 	}
-	return host;
+	return NULL;
 }
 
 static xmlNode *find_or_add_cpu(xmlNode *domain)
@@ -137,8 +131,7 @@ void guest_set_cpu_mode(xmlNode *domain, const char *mode)
 /* Returns NULL, or why the hosts have no baseline. */
 static const char *add_baseline(xmlNode *cpu, const struct capabilities *hosts)
 {
-	const char *self = hosts->guest->hosts[0];
-	struct host_call call = { .host = self,
+	struct host_call call = { .host = hosts->guest->hosts[0],
 		.commands = shell_command("relevo_cpu_baseline %s", hypervisor_kvm.uri),
 		.input = "" };
 	struct deadline deadline = deadline_in(BASELINE_MS);
@@ -147,7 +140,7 @@ static const char *add_baseline(xmlNode *cpu, const struct capabilities *hosts)
 	for (int i = 0; i < hosts->guest->count; i++)
 		call.input = arena_printf("%s%s", call.input, hosts->text[i]);
 	host_call_all(hosts->guest->self, &call, 1, &deadline);
-	baseline = call.status == 0 ? xml_read_bare(call.text, call.size) : NULL;
+	baseline = call.status == 0 ? arena_own_xml(xml_read_bare(call.text, call.size)) : NULL;
 	free(call.text);
 	if (!baseline)
 		return arena_printf(
@@ -156,7 +149,6 @@ static const char *add_baseline(xmlNode *cpu, const struct capabilities *hosts)
 	xml_each (part, xmlDocGetRootElement(baseline), NULL)
 		if (!xml_is(part, "name", "invtsc"))
 			xml_add_copy(cpu, part);
-	xmlFreeDoc(baseline);
 	return NULL;
 }
 

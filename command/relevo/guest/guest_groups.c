@@ -94,9 +94,8 @@ struct words guest_answering_hosts(const struct guest *guest)
 		const xmlNode *element =
 			cib_node_by_name(xmlDocGetRootElement(guest->cib), node.name);
 
-		if ((node.online || node.unclean) && element && host_list_is_vm_host(element) &&
-			!words_contain(&hosts, node.name))
-			words_add(&hosts, node.name);
+		if ((node.online || node.unclean) && element && host_list_is_vm_host(element))
+			words_add_once(&hosts, node.name);
 	}
 	return hosts;
 }

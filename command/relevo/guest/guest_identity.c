@@ -150,8 +150,8 @@ static enum exit_code check_xl_copies(const struct guest *guest)
 
 enum exit_code guest_check_own_definition(const struct guest *guest)
 {
-	cib_each_primitive (primitive, xmlDocGetRootElement(guest->cib))
-		if (primitive != guest->primitive && cib_kind(primitive) == KIND_GUEST &&
+	cib_each_of_agent (primitive, xmlDocGetRootElement(guest->cib), guest_agents)
+		if (primitive != guest->primitive &&
 			strcmp(hypervisor_resource_file(primitive), guest->file) == 0)
 			return cli_error(0, "give each of them a definition of its own",
 				"'%s' is the definition of both '%s' and '%s'", guest->file,

@@ -18,10 +18,9 @@ static bool is_given_up(const struct guest *guest, const struct host_volume *vol
 		return false;
 	/* A run without that option marks all volumes. */
 	for (int i = 0; i < guest->count; i++)
-		for (int j = 0; j < guest->facts[i].volumes; j++)
-			if (guest_has_tag(guest, &guest->facts[i].volume[j], GUEST_TAG_KEPT) &&
-				!guest_has_tag(
-					guest, &guest->facts[i].volume[j], GUEST_TAG_REMOVING))
+		guest_each_volume (other, &guest->facts[i])
+			if (guest_has_tag(guest, other, GUEST_TAG_KEPT) &&
+				!guest_has_tag(guest, other, GUEST_TAG_REMOVING))
 				return true;
 	return false;
 }

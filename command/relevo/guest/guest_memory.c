@@ -39,7 +39,8 @@ bool guest_counts_maximum(const xmlNode *primitive)
 	return is_automatic;
 }
 
-long long guest_counted_memory(const struct guest *guest, int host, const xmlNode *primitive)
+/* The bytes that a VM needs at least: its utilization, its parameter, or its definition. */
+static long long count_memory(const struct guest *guest, const xmlNode *primitive)
 {
 	const char *value = cib_option(primitive, "utilization", "host_memory");
 	long long bytes = 0;
@@ -51,7 +52,7 @@ long long guest_counted_memory(const struct guest *guest, int host, const xmlNod
 		value_size(value, 1, &bytes);
 		return bytes;
 	}
-	return guest_defined_memory(guest_resource_file(guest, host, primitive));
+	return guest_defined_memory(guest_resource_file(guest, 0, primitive));
 }
 
 static void set_memory(xmlDoc *cib, const xmlNode *element, long long bytes)
@@ -87,7 +88,7 @@ static xmlDoc *copy_with_figures(const struct guest *guest)
 	}
 	cib_each_of_agent (primitive, cib, guest_agents)
 		if (cib_memory(primitive) < 0)
-			set_memory(copy, primitive, guest_counted_memory(guest, 0, primitive));
+			set_memory(copy, primitive, count_memory(guest, primitive));
 	return copy;
 }
 
@@ -98,42 +99,6 @@ static const char *first_as_clause(const struct words *lines)
 
 	return arena_printf(
 		"%c%.*s", tolower((unsigned char)*line), (int)strlen(line) - 2, line + 1);
-}
-
-static enum exit_code compare(
-	const struct guest *guest, xmlDoc *before, xmlDoc *after, struct words *ret_lines)
-{
-	struct capacity_change change = capacity_compare(
-		xmlDocGetRootElement(before), xmlDocGetRootElement(after), guest->all);
-	enum exit_code code = EXIT_OK;
-
-	if (change.may_move_vm && !change.stops_vm)
-		code = capacity_check_moves(xmlDocGetRootElement(before),
-			xmlDocGetRootElement(after), guest->name, &change.lines);
-	*ret_lines = change.lines;
-	if (!change.stops_vm)
-		return code;
-	return cli_error(0, "choose less memory, or add a host",
-		"the hosts have no room for '%s': %s", guest->name, first_as_clause(&change.lines));
-}
-
-/* Only a cluster that places by memory can refuse, and a printed plan has no description. */
-static bool is_needed(const struct guest *guest)
-{
-	return !plan_options.print || memory_is_enforced(xmlDocGetRootElement(guest->cib));
-}
-
-enum exit_code guest_check_room(
-	const struct guest *guest, const struct cib_entries *entries, struct words *ret_lines)
-{
-	xmlDoc *before, *after;
-
-	if (!is_needed(guest))
-		return EXIT_OK;
-	before = copy_with_figures(guest);
-	after = arena_own_xml(xmlCopyDoc(before, 1));
-	entries_apply(entries, xmlDocGetRootElement(after));
-	return compare(guest, before, after, ret_lines);
 }
 
 /* The figure that the VM will have with `wanted` bytes. With a balloon, it keeps its maximum. */
@@ -149,18 +114,45 @@ static long long predict_figure(const struct guest *guest, long long wanted)
 	return size.memory * MIB > wanted ? size.memory * MIB : wanted;
 }
 
+/* The change is a new VM with these `entries`, or with NULL that the VM has `wanted` bytes. */
+static enum exit_code check_change(const struct guest *guest, const struct cib_entries *entries,
+	long long wanted, struct words *ret_lines)
+{
+	struct capacity_change change;
+	enum exit_code code = EXIT_OK;
+	xmlNode *before, *after;
+
+	/* Only a cluster that places by memory can refuse, and a printed plan has no description.
+	 */
+	if (plan_options.print && !memory_is_enforced(xmlDocGetRootElement(guest->cib)))
+		return EXIT_OK;
+	before = xmlDocGetRootElement(copy_with_figures(guest));
+	after = xmlDocGetRootElement(arena_own_xml(xmlCopyDoc(before->doc, 1)));
+	if (entries)
+		entries_apply(entries, after);
+	else
+		set_memory(after->doc, cib_find_primitive(after, guest->id),
+			predict_figure(guest, wanted));
+	change = capacity_compare(before, after, guest->all);
+	if (change.may_move_vm && !change.stops_vm)
+		code = capacity_check_moves(before, after, guest->name, &change.lines);
+	*ret_lines = change.lines;
+	if (!change.stops_vm)
+		return code;
+	return cli_error(0, "choose less memory, or add a host",
+		"the hosts have no room for '%s': %s", guest->name, first_as_clause(&change.lines));
+}
+
+enum exit_code guest_check_room(
+	const struct guest *guest, const struct cib_entries *entries, struct words *ret_lines)
+{
+	return check_change(guest, entries, 0, ret_lines);
+}
+
 enum exit_code guest_check_growth(
 	const struct guest *guest, long long wanted, struct words *ret_lines)
 {
-	xmlDoc *before, *after;
-
-	if (!is_needed(guest))
-		return EXIT_OK;
-	before = copy_with_figures(guest);
-	after = arena_own_xml(xmlCopyDoc(before, 1));
-	set_memory(after, cib_find_primitive(xmlDocGetRootElement(after), guest->id),
-		predict_figure(guest, wanted));
-	return compare(guest, before, after, ret_lines);
+	return check_change(guest, NULL, wanted, ret_lines);
 }
 
 enum exit_code guest_check_memory(const struct guest *guest, long long wanted)

@@ -13,9 +13,6 @@ long long guest_defined_memory(const char *xml);
 /* False if the VM's utilization host_memory is not left to its agent, which counts the maximum. */
 bool guest_counts_maximum(const xmlNode *primitive);
 
-/* The bytes that a VM needs at least: its utilization, its parameter, or its definition. */
-long long guest_counted_memory(const struct guest *guest, int host, const xmlNode *primitive);
-
 /*
  * Ask whether N+1 holds with a new VM, or when the VM has `wanted` bytes. `ret_lines` gets the
  * answer for the user. They refuse only if the cluster would not run all VMs even without a

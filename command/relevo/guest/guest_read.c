@@ -41,8 +41,8 @@ static bool knows_vm_hosts(const xmlNode *cib)
 	cib_each_node (node, cib)
 		if (cib_memory(node) >= 0)
 			return true;
-	cib_each_primitive (primitive, cib)
-		if (cib_kind(primitive) == KIND_GUEST && !allow_list_local_host(primitive))
+	cib_each_of_agent (primitive, cib, guest_agents)
+		if (!allow_list_local_host(primitive))
 			return true;
 	return false;
 }
@@ -201,23 +201,21 @@ static struct commands facts_command(const struct guest *guest)
  */
 static void query_other_hosts(struct guest *guest, struct commands query)
 {
-	struct words hosts =
+	const struct words online =
 		guest_list_online_hosts(xmlDocGetRootElement(guest->cib), guest->monitor);
-	struct host_call *calls = arena_alloc((size_t)hosts.count * sizeof(*calls));
-	struct deadline deadline = deadline_in(20000);
-	int count = 0;
+	struct words others = { 0 };
+	const struct host_call *calls;
 
-	for (int i = 0; i < hosts.count; i++)
-		if (guest_host_number(guest, hosts.word[i]) < 0)
-			calls[count++] =
-				(struct host_call){ .host = hosts.word[i], .commands = query };
-	host_call_all(guest->self, calls, count, &deadline);
-	for (int i = 0; i < count; i++) {
+	for (int i = 0; i < online.count; i++)
+		if (guest_host_number(guest, online.word[i]) < 0)
+			words_add(&others, online.word[i]);
+	calls = host_ask_each(guest->self, &others, query, 20000);
+	for (int i = 0; i < others.count; i++) {
 		if (calls[i].status != 0)
 			guest->unreachable = calls[i].host;
 		guest->silence[guest->queried] = calls[i].status != 0 ? calls[i].why : NULL;
 		guest->hosts[guest->queried] = calls[i].host;
-		guest->reply[guest->queried++] = arena_own(calls[i].text);
+		guest->reply[guest->queried++] = calls[i].text;
 	}
 }
 
@@ -503,9 +501,8 @@ static enum exit_code read_guest(
 	bool is_new = wish;
 	enum exit_code code = begin_guest(ret, name);
 
-	if (code != EXIT_OK)
-		return code;
-	code = plan_refuse_saved_cib();
+	if (code == EXIT_OK)
+		code = plan_refuse_saved_cib();
 	if (code == EXIT_OK)
 		code = read_cluster(ret);
 	if (code == EXIT_OK && is_new && !hosts && wish->zone)

@@ -61,10 +61,7 @@ void guest_print_lines(const struct guest *guest, const char *const lines[PLAN_H
 	for (int i = 0; i < guest->count; i++) {
 		const char *hosts = group_hosts(guest, lines, i, ", ");
 
-		if (!hosts)
-			continue;
-		printf("  %-7s ", hosts);
-		plain_print(stdout, lines[i]);
-		putchar('\n');
+		if (hosts)
+			printf("  %-7s %s\n", hosts, plain_text(lines[i]));
 	}
 }

@@ -9,8 +9,6 @@
 #include "guest/vm_definition.h"
 #include "libvirt/virt_xml.h"
 
-#define TEXT(text) ((const xmlChar *)(text))
-
 void guest_xml_move_disk(
 	struct vm_reference *disk, const char *path, const char *format, bool is_block)
 {
@@ -72,7 +70,7 @@ const char *guest_new_mac(const char *prefix)
 static void set_text(xmlNode *parent, const char *name, const char *text)
 {
 	xml_remove_all(parent, name);
-	xmlNewTextChild(parent, NULL, TEXT(name), TEXT(text));
+	xml_set_child(parent, name, text);
 }
 
 /* Keeps the attributes, because newer libvirt stores the file's format there. */
@@ -104,7 +102,7 @@ static void convert_lun_to_disk(xmlNode *disk)
 {
 	if (!xml_is(disk, "device", "lun"))
 		return;
-	xmlSetProp(disk, TEXT("device"), TEXT("disk"));
+	xml_set(disk, "device", "disk");
 	xml_set(disk, "rawio", NULL);
 	xml_set(disk, "sgio", NULL);
 }
@@ -121,12 +119,12 @@ static void write_disk(xmlNode *disk, const struct vm_reference *target)
 		xml_remove_all(disk, old[i]);
 	if (!driver)
 		driver = xml_add(disk, "driver", "name", "qemu", NULL);
-	xmlSetProp(driver, TEXT("type"), TEXT(target->format));
+	xml_set(driver, "type", target->format);
 	if (strcmp(target->format, "qcow2") != 0) {
 		xml_remove_all(driver, "metadata_cache");
 		xml_set(driver, "discard_no_unref", NULL);
 	}
-	xmlSetProp(disk, TEXT("type"), TEXT(target->is_block ? "block" : "file"));
+	xml_set(disk, "type", target->is_block ? "block" : "file");
 	xml_add(disk, "source", target->is_block ? "dev" : "file", target->path, NULL);
 }
 
@@ -148,7 +146,7 @@ static void set_tpm_path(xmlNode *tpm, const struct domain_firmware *firmware)
 	if (firmware->kind == DOMAIN_TPM_LIBVIRTS)
 		xml_remove_all(backend, "source");
 	else
-		xmlSetProp(source, TEXT("path"), TEXT(firmware->tpm));
+		xml_set(source, "path", firmware->tpm);
 }
 
 static void use_automatic_ports(xmlNode *graphics)
@@ -157,9 +155,9 @@ static void use_automatic_ports(xmlNode *graphics)
 		return;
 	xml_set(graphics, "port", NULL);
 	xml_set(graphics, "tlsPort", NULL);
-	xmlSetProp(graphics, TEXT("autoport"), TEXT("yes"));
+	xml_set(graphics, "autoport", "yes");
 	if (*xml_get(graphics, "websocket"))
-		xmlSetProp(graphics, TEXT("websocket"), TEXT("-1"));
+		xml_set(graphics, "websocket", "-1");
 }
 
 /* libvirt chooses the socket, because reusing it would disconnect the original's guest agent. */
@@ -188,15 +186,10 @@ static void renew_devices(xmlNode *devices, const struct domain_firmware *firmwa
 /* libvirt refuses a domain whose SMBIOS UUID differs from its own. */
 static void write_sysinfo_uuid(const xmlNode *domain, const char *uuid)
 {
-	const xmlNode *sysinfo = xml_child(domain, "sysinfo");
-
-	for (; sysinfo; sysinfo = xml_next(sysinfo, "sysinfo")) {
-		xmlNode *entry = xml_child(xml_child(sysinfo, "system"), "entry");
-
-		for (; entry; entry = xml_next(entry, "entry"))
+	xml_each (sysinfo, domain, "sysinfo")
+		xml_each (entry, xml_child(sysinfo, "system"), "entry")
 			if (xml_is(entry, "name", "uuid"))
-				xmlNodeSetContent(entry, TEXT(uuid));
-	}
+				xmlNodeSetContent((xmlNode *)entry, (const xmlChar *)uuid);
 }
 
 const char *guest_xml_write(
@@ -224,10 +217,8 @@ const char *guest_xml_write(
 
 bool guest_xml_uses_io_uring(const xmlDoc *definition)
 {
-	const xmlNode *domain = definition ? xmlDocGetRootElement(definition) : NULL;
-
-	xml_each (disk, xml_child(domain, "devices"), "disk")
-		if (xml_is(xml_child(disk, "driver"), "io", "io_uring"))
+	vm_each_disk (disk, xmlDocGetRootElement(definition))
+		if (xml_is(xml_child(disk.element, "driver"), "io", "io_uring"))
 			return true;
 	return false;
 }

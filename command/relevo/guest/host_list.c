@@ -207,9 +207,8 @@ bool host_list_may_have_vms(const xmlNode *cib, const char *node)
 {
 	if (cib_memory(cib_node_by_name(cib, node)) >= 0)
 		return true;
-	cib_each_primitive (primitive, cib)
-		if (cib_kind(primitive) == KIND_GUEST &&
-			node_verdict(primitive, node) != NODE_BANNED)
+	cib_each_of_agent (primitive, cib, guest_agents)
+		if (node_verdict(primitive, node) != NODE_BANNED)
 			return true;
 	return false;
 }

@@ -14,10 +14,8 @@
 
 static void add_once(struct words *list, const char *start, size_t length)
 {
-	const char *path = arena_printf("%.*s", (int)length, start);
-
-	if (length > 1 && length < PATH_MAX && !words_contain(list, path))
-		words_add(list, path);
+	if (length > 1 && length < PATH_MAX)
+		words_add_once(list, arena_printf("%.*s", (int)length, start));
 }
 
 static void add_paths_at(struct words *list, const char *start)

@@ -413,8 +413,8 @@ struct commands storage_users_query(const xmlNode *cib)
 	cib_each_primitive (primitive, cib) {
 		const char *file = cib_parameter(primitive, "drbdconf");
 
-		if (strcmp(file, "/etc/drbd.conf") != 0 && !words_contain(&configurations, file))
-			words_add(&configurations, file);
+		if (strcmp(file, "/etc/drbd.conf") != 0)
+			words_add_once(&configurations, file);
 		if (cib_kind(primitive) == KIND_GUEST && *hypervisor_resource_file(primitive))
 			words_add(&definitions, hypervisor_resource_file(primitive));
 	}
@@ -439,16 +439,12 @@ static void note_silence(struct storage_host *host, const struct host_call *call
 static struct storage_host *ask_hosts(
 	const struct storage_users *users, const struct words *hosts, long timeout_ms)
 {
-	struct host_call *calls = arena_alloc((size_t)hosts->count * sizeof(*calls));
-	struct commands query = storage_users_query(users->cib);
-	struct deadline deadline = deadline_in(timeout_ms);
+	const struct host_call *calls =
+		host_ask_each(users->self, hosts, storage_users_query(users->cib), timeout_ms);
 	struct storage_host *host = NULL;
 
-	for (int i = 0; i < hosts->count; i++)
-		calls[i] = (struct host_call){ .host = hosts->word[i], .commands = query };
-	host_call_all(users->self, calls, hosts->count, &deadline);
 	for (int i = 0; i < hosts->count; i++) {
-		host = storage_users_add(users, calls[i].host, arena_own(calls[i].text));
+		host = storage_users_add(users, calls[i].host, calls[i].text);
 		note_silence(host, &calls[i]);
 	}
 	return host;
@@ -490,7 +486,8 @@ void storage_users_read(struct storage_users *ret)
 	storage_users_locate(ret, &(struct words){ 0 });
 }
 
-void storage_users_ask_others(const struct storage_users *users)
+/* Adds the users on the cluster's other VM hosts, unless that is done. */
+static void ask_others(const struct storage_users *users)
 {
 	struct words all, others = { 0 };
 	xmlDoc *monitor;
@@ -679,16 +676,14 @@ static struct host_call make_call(struct storage_host *host, const struct words 
 static void locate_within(
 	struct storage_host *first, const struct storage_host *end, const struct words *paths)
 {
-	struct host_call *calls;
+	struct host_call *calls = NULL;
 	int count = 0;
 
-	for (const struct storage_host *host = first; host != end; host = host->next)
-		count++;
-	calls = arena_alloc((size_t)count * sizeof(*calls));
-	count = 0;
 	for (struct storage_host *host = first; host != end; host = host->next) {
-		calls[count] = make_call(host, paths);
-		count += calls[count].host != NULL;
+		struct host_call call = make_call(host, paths);
+
+		if (call.host)
+			arena_append(calls, count, call);
 	}
 	if (count)
 		host_call_all(first->places.self, calls, count, session_deadline());
@@ -745,7 +740,7 @@ const struct storage_use *storage_find_remote_use(const struct storage_users *us
 	storage_users_locate(users, &paths);
 	is_shared |= disk_place_of(&users->hosts->places, path)->is_shared;
 	if (is_shared)
-		storage_users_ask_others(users);
+		ask_others(users);
 	storage_users_locate(users, &paths);
 	for (struct storage_host *host = users->hosts->next; host; host = host->next)
 		for (const struct storage_use *use = NULL;

@@ -88,9 +88,6 @@ void storage_users_read(struct storage_users *ret);
 /* Reads the users on only this host, which may be any. The caller has set `self` and `cib`. */
 void storage_users_read_host(struct storage_users *users, const char *host);
 
-/* Adds the users on the cluster's other VM hosts, unless that is done. */
-void storage_users_ask_others(const struct storage_users *users);
-
 /* The query to which storage_users_add() expects a host's reply. */
 struct commands storage_users_query(const xmlNode *cib);
 struct storage_host *storage_users_add(

@@ -2,6 +2,7 @@
 /* vm_definition: reads domain XML as libvirt.org/formatdomain.html describes it. */
 #include "guest/vm_definition.h"
 
+#include "base/value.h"
 #include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/path_mentions.h"
@@ -203,13 +204,11 @@ static void add_mentions(struct vm_definition *definition, const char *text)
  */
 static bool names_no_storage(const xmlNode *element)
 {
-	static const char *const names[] = { "title", "description", "metadata", "cmdline",
-		"bootloader_args", "emulator", "target" };
+	const char *name = (const char *)element->name;
 
-	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
-		if (xml_named(element, names[i]))
-			return true;
-	return xml_is(xmlPreviousElementSibling((xmlNode *)element), "value", "-append");
+	return value_has_word("title description metadata cmdline bootloader_args emulator target",
+		       name, strlen(name)) ||
+	       xml_is(xmlPreviousElementSibling((xmlNode *)element), "value", "-append");
 }
 
 static void find_mentions(struct vm_definition *definition, const xmlNode *element)

@@ -559,7 +559,6 @@ const char *xl_definition_read(
 	auto_free char *statements = xl_config_statements(text + mark, size - mark, why);
 	struct converter converter = { .result = ret };
 	struct xl_config config;
-	xmlDoc *document;
 
 	if (!statements || xl_config_parse(text + mark, size - mark, &config, why) < 0)
 		return copy(why);
@@ -568,8 +567,8 @@ const char *xl_definition_read(
 	*ret = (struct xl_definition){ .name = copy(*config.name ? config.name : default_name) };
 	for (rest = copy(statements); (line = strsep(&rest, "\n")) && *line;)
 		read_statement(&converter, line);
-	document = xml_read(EMPTY_DOMAIN, strlen(EMPTY_DOMAIN));
-	converter.domain = xmlDocGetRootElement(document);
+	converter.domain =
+		xmlDocGetRootElement(arena_own_xml(xml_read(EMPTY_DOMAIN, strlen(EMPTY_DOMAIN))));
 	take(&converter, "name");
 	take(&converter, "uuid");
 	set_text(converter.domain, "name", ret->name);
@@ -581,7 +580,6 @@ const char *xl_definition_read(
 	list_unused(&converter);
 	list_other_texts(&converter);
 	ret->xml = xml_dump(converter.domain, false);
-	xmlFreeDoc(document);
 	return NULL;
 }
 
@@ -624,18 +622,15 @@ static struct words guess_paths(char *text)
 
 const char *xl_definition_guess(const char *text, size_t size, const char *name)
 {
-	xmlDoc *document = xml_read(EMPTY_DOMAIN, strlen(EMPTY_DOMAIN));
-	xmlNode *domain = xmlDocGetRootElement(document);
+	xmlNode *domain =
+		xmlDocGetRootElement(arena_own_xml(xml_read(EMPTY_DOMAIN, strlen(EMPTY_DOMAIN))));
 	xmlNode *devices = xml_add(domain, "devices", NULL);
 	struct words paths = guess_paths((char *)arena_printf("%.*s", (int)size, text));
-	const char *xml;
 
 	xml_set_child(domain, "name", name);
 	for (int i = 0; i < paths.count; i++)
 		if (value_text(paths.word[i]) == 0 && xmlCheckUTF8((const xmlChar *)paths.word[i]))
 			xml_add(xml_add(devices, "disk", NULL), "source", "file", paths.word[i],
 				NULL);
-	xml = xml_dump(domain, false);
-	xmlFreeDoc(document);
-	return xml;
+	return xml_dump(domain, false);
 }

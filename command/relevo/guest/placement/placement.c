@@ -59,27 +59,22 @@ struct words placement_list_mates(const xmlNode *cib, const char *id, const char
 	return mates;
 }
 
-/* Adds a location constraint with a rule, and returns the rule. */
-static xmlNode *add_rule(const struct cib_entries *entries, const char *resource,
-	const char *suffix, const char *score)
+/*
+ * Adds a location constraint with a score for the nodes whose attribute does not have the value.
+ * For Pacemaker, an attribute that a node lacks is unequal to any value.
+ */
+static void add_score_unless(const struct cib_entries *entries, const char *resource,
+	const char *suffix, const char *score, const char *attribute, const char *value)
 {
 	xmlNode *location = entries_add(entries, entries->constraints, "rsc_location",
 		arena_printf("%s%s", resource, suffix));
 	xmlNode *rule = entries_add(
 		entries, location, "rule", arena_printf("%s-rule", xml_get(location, "id")));
-
-	xml_set(location, "rsc", resource);
-	xml_set(rule, "score", score);
-	return rule;
-}
-
-/* For Pacemaker, an attribute that a node lacks is unequal to any value. */
-static void add_unequal(
-	const struct cib_entries *entries, xmlNode *rule, const char *attribute, const char *value)
-{
 	xmlNode *expression =
 		entries_add(entries, rule, "expression", arena_printf("%s-1", xml_get(rule, "id")));
 
+	xml_set(location, "rsc", resource);
+	xml_set(rule, "score", score);
 	xml_set(expression, "attribute", attribute);
 	xml_set(expression, "operation", "ne");
 	xml_set(expression, "value", value);
@@ -94,8 +89,7 @@ static void add_base(const struct cib_entries *entries, const char *resource)
 		xml_child_by_id(
 			constraints, "rsc_location", arena_printf("%s-apart-base", resource)))
 		return;
-	add_unequal(entries, add_rule(entries, resource, "-apart-base", APART_BASE), "#kind",
-		"container");
+	add_score_unless(entries, resource, "-apart-base", APART_BASE, "#kind", "container");
 }
 
 /* Pacemaker places `first` before `second`, whatever their priorities are. */
@@ -151,11 +145,10 @@ void placement_write_home(
 
 void placement_write_zone(const struct cib_entries *entries, const char *id, const char *zone)
 {
-	add_unequal(entries, add_rule(entries, id, "-zone", "-INFINITY"), "zone", zone);
+	add_score_unless(entries, id, "-zone", "-INFINITY", "zone", zone);
 }
 
 void placement_write_spare_last(const struct cib_entries *entries, const char *id)
 {
-	add_unequal(
-		entries, add_rule(entries, id, "-spare-last", NOT_SPARE_SCORE), "spare", "true");
+	add_score_unless(entries, id, "-spare-last", NOT_SPARE_SCORE, "spare", "true");
 }

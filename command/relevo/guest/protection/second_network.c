@@ -14,10 +14,9 @@
 struct second_network second_network_read(const xmlNode *cib, const char *self)
 {
 	const char *choice = cib ? cib_property(cib, REPLICATION_PROPERTY) : "";
-	char *conf = corosync_conf_load();
 
 	return (struct second_network){ .choice = *choice ? choice : REPLICATION_AUTO,
-		.conf = conf ? arena_own(conf) : NULL,
+		.conf = arena_own(corosync_conf_load()),
 		.self = self };
 }
 
@@ -60,13 +59,13 @@ bool host_name_has_address(const char *host, const char *address)
 
 const struct words *host_read_networks(const char *self, const char *host)
 {
-	auto_free char *reply =
-		host_run(self, host, shell_command("relevo_drbd_networks"), QUERY_MS, NULL);
+	char *reply = arena_own(
+		host_run(self, host, shell_command("relevo_drbd_networks"), QUERY_MS, NULL));
 	struct words *networks = arena_alloc(sizeof(*networks));
 
 	for (char *rest = reply, *line; (line = strsep(&rest, "\n"));)
 		if (*line)
-			words_add(networks, arena_printf("%s", line));
+			words_add(networks, line);
 	return networks;
 }
 
