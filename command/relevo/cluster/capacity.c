@@ -143,11 +143,11 @@ static void sum_up_host(const struct cluster_state *cluster, int host, struct as
 }
 
 /* Adds the VMs that run now, and nowhere after the simulated failure. */
-static bool read_failure(const struct cluster_state *cluster, const struct simulation *simulation,
-	struct assessment *result)
+static bool read_failure(const struct cluster_state *cluster,
+	const struct forecast_site *simulation, struct assessment *result)
 {
 	node_set lost = node_set_of(cluster_node_number(cluster, simulation->host));
-	const char *text = simulation->graph;
+	const char *text = simulation->graph_text;
 	xmlDoc *graph = text ? xml_read_bare(text, strlen(text)) : NULL;
 	const node_set *places =
 		graph ? forecast_places(cluster, xmlDocGetRootElement(graph), lost) : NULL;
@@ -178,7 +178,7 @@ static bool read_failure(const struct cluster_state *cluster, const struct simul
 static bool try_failures(const struct cluster_state *cluster, const char *hosts,
 	const struct deadline *deadline, struct assessment *result)
 {
-	struct simulation *simulations =
+	struct forecast_site *simulations =
 		arena_alloc(((size_t)cluster->nodes + 1) * sizeof(*simulations));
 	const struct words *chosen = hosts ? words_split(hosts) : NULL;
 	bool is_answered = true;
@@ -190,8 +190,8 @@ static bool try_failures(const struct cluster_state *cluster, const char *hosts,
 		if (!node->is_host || !node->runs || (chosen && !words_contain(chosen, node->name)))
 			continue;
 		sum_up_host(cluster, i, result);
-		simulations[count++] = (struct simulation){
-			.site = node->site, .host = node->name, .quorate = true
+		simulations[count++] = (struct forecast_site){
+			.site = node->site, .host = node->name, .quorate = true, .is_pending = true
 		};
 	}
 	scheduler_simulate_draft(simulations, count, cluster->cib, deadline);

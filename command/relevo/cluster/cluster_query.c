@@ -30,13 +30,6 @@
 	3 /* this fraction of the time is reserved for the scheduler and the output */
 #define OPTIONAL_DIVISOR 3 /* optional sources get this fraction of the time */
 
-static xmlDoc *freeze(xmlDoc *document)
-{
-	if (document)
-		xml_freeze(document);
-	return document;
-}
-
 /* Stores the optional information: the votes and the fencing history. */
 static void store_votes_and_fencings(
 	struct cluster_query *query, struct cluster_call *votes, struct cluster_call *fencings)
@@ -80,7 +73,6 @@ static int read_sources(struct cluster_query *query, const struct deadline *dead
 	struct deadline early = deadline_slice(deadline, left - left / RESERVE_DIVISOR);
 	struct ring_call ring = { .deadline = deadline_part(deadline, OPTIONAL_DIVISOR) };
 	pthread_t thread;
-	xmlDoc *cib = NULL;
 	int r = pthread_create(&thread, NULL, call_ring, &ring);
 
 	calls[0].most = calls[1].most = left / OPTIONAL_DIVISOR;
@@ -89,15 +81,10 @@ static int read_sources(struct cluster_query *query, const struct deadline *dead
 		pthread_join(thread, NULL);
 	query->ring = ring.answer;
 	store_votes_and_fencings(query, &calls[0], &calls[1]);
-	r = cluster_parse(&calls[2], &cib);
-	if (r < 0) {
-		snprintf(why, REASON_MAX, "%s", calls[2].why);
-		free(calls[2].text);
-		return r;
-	}
-	query->cib_document = freeze(cib);
 	*ret_cib = calls[2].text;
-	return 0;
+	r = cluster_parse(&calls[2], &query->cib_document, why);
+	xml_freeze(query->cib_document);
+	return r;
 }
 
 static bool shares_site(const xmlNode *cib, const xmlNode *node)
@@ -110,66 +97,47 @@ static bool shares_site(const xmlNode *cib, const xmlNode *node)
 
 /*
  * Chooses the failures to simulate: each site that runs a resource according to the operation
- * history, and then each such host that shares its site with another.
+ * history, and then each such host that shares its site with another. They are in one array.
  */
-static int choose_simulations(
-	const struct cluster_query *query, const xmlNode *cib, struct simulation simulations[])
+static void choose_simulations(struct cluster_query *query)
 {
-	int count = 0, hosts = 0;
+	const xmlNode *cib = query->cluster.cib;
+	size_t most = 2 * (size_t)cib_count_nodes(cib); /* each host, and its site */
 
-	cib_each_node (node, cib) {
-		const char *site = cib_site(node);
-		bool known = false;
-
-		for (int i = 0; i < count; i++)
-			known = known || strcmp(simulations[i].site, site) == 0;
-		if (!known && history_runs(cib, xml_get(node, "uname")))
-			simulations[count++].site = site;
-	}
+	query->site = arena_alloc(most * sizeof(*query->site));
+	cib_each_node (node, cib)
+		if (!cluster_query_site(query, cib_site(node)) &&
+			history_runs(cib, xml_get(node, "uname")))
+			query->site[query->sites++].site = cib_site(node);
+	query->host = query->site + query->sites;
 	cib_each_node (node, cib) {
 		const char *name = xml_get(node, "uname");
 
 		if (shares_site(cib, node) && history_runs(cib, name))
-			simulations[count + hosts++] =
-				(struct simulation){ .site = cib_site(node), .host = name };
+			query->host[query->hosts++] =
+				(struct forecast_site){ .site = cib_site(node), .host = name };
 	}
-	for (int i = 0; i < count + hosts; i++)
-		simulations[i].quorate = forecast_quorate(
-			cib, &query->votes, simulations[i].site, simulations[i].host);
-	return count + hosts;
-}
-
-static void store_simulation(struct cluster_query *query, const struct simulation *simulation)
-{
-	const char *text = simulation->graph;
-	xmlDoc *graph = text ? arena_own_xml(freeze(xml_read_bare(text, strlen(text)))) : NULL;
-	struct forecast_site *site =
-		simulation->host ? &query->host[query->hosts++] : &query->site[query->sites++];
-
-	*site = (struct forecast_site){
-		.site = simulation->site,
-		.host = simulation->host,
-		.quorate = simulation->quorate,
-		.graph = graph ? xmlDocGetRootElement(graph) : NULL,
-		.unanswered = !graph && !simulation->is_pending,
-		.is_pending = simulation->is_pending,
-	};
-	query->pending_forecasts += simulation->is_pending;
+	for (struct forecast_site *one = query->site; one < query->host + query->hosts; one++) {
+		one->quorate = forecast_quorate(cib, &query->votes, one->site, one->host);
+		one->is_pending = true;
+	}
 }
 
 static void simulate_failures(
 	struct cluster_query *query, const char *text, struct forecast_cache *cache)
 {
-	const xmlNode *cib = query->cluster.cib;
-	size_t most = 2 * (size_t)cib_count_nodes(cib) + 1; /* each host, and its site */
-	struct simulation *simulations = arena_alloc(most * sizeof(*simulations));
-	int count = choose_simulations(query, cib, simulations);
+	choose_simulations(query);
+	forecast_jobs_run(
+		query->site, query->sites + query->hosts, query->cluster.cib, text, cache);
+	for (struct forecast_site *one = query->site; one < query->host + query->hosts; one++) {
+		const char *xml = one->graph_text;
+		xmlDoc *graph = xml ? arena_own_xml(xml_read_bare(xml, strlen(xml))) : NULL;
 
-	query->site = arena_alloc(most * sizeof(*query->site));
-	query->host = arena_alloc(most * sizeof(*query->host));
-	forecast_jobs_run(simulations, count, cib, text, cache);
-	for (int i = 0; i < count; i++)
-		store_simulation(query, &simulations[i]);
+		xml_freeze(graph);
+		one->graph = graph ? xmlDocGetRootElement(graph) : NULL;
+		one->unanswered = !one->graph && !one->is_pending;
+		query->pending_forecasts += one->is_pending;
+	}
 }
 
 /* Has the scheduler report the present state, unless the cache (or NULL) has that answer. */
@@ -178,20 +146,18 @@ static int ask_for_state(struct cluster_query *query, const char *text,
 	char why[REASON_MAX])
 {
 	const char *known = cache ? forecast_cache_find(cache, question) : NULL;
-	xmlDoc *reply = known ? xml_read_bare(known, strlen(known)) : NULL;
 	int r = 0;
 
-	if (!reply) {
+	query->reply = known ? xml_read_bare(known, strlen(known)) : NULL;
+	if (!query->reply) {
 		struct cluster_call call = scheduler_read_state(text, deadline);
 
-		r = cluster_parse(&call, &reply);
-		if (r < 0)
-			snprintf(why, REASON_MAX, "%s", call.why);
-		else if (cache)
+		r = cluster_parse(&call, &query->reply, why);
+		if (r == 0 && cache)
 			forecast_cache_add(cache, question, call.text);
 		free(call.text);
 	}
-	query->reply = freeze(reply);
+	xml_freeze(query->reply);
 	return r;
 }
 
@@ -200,13 +166,13 @@ static int run_scheduler(struct cluster_query *query, const char *text, bool for
 	const struct deadline *deadline, char why[REASON_MAX])
 {
 	const xmlNode *cib = xmlDocGetRootElement(query->cib_document);
-	auto_free char *quick = scheduler_skip_validation(text, cib);
+	auto_free char *quick = strdup(text);
 	struct forecast_cache opened = { 0 }, *cache = forecasts ? &opened : NULL;
 	int r = -EIO;
 
 	if (cache)
 		forecast_cache_open(cache, cib, scheduler_estimate(text, cib_count_nodes(cib)));
-	if (quick)
+	if (quick && scheduler_skip_validation(quick, cib))
 		r = ask_for_state(query, quick, cache, "state", deadline, why);
 	if (r == -EIO)
 		r = ask_for_state(query, text, cache, "validated state", deadline, why);
@@ -223,8 +189,7 @@ static int run_scheduler(struct cluster_query *query, const char *text, bool for
 	return r;
 }
 
-static void make_forecast(struct cluster_query *query, struct forecast_site *site,
-	const struct fencing_context *context)
+static void make_forecast(struct cluster_query *query, struct forecast_site *site)
 {
 	const struct cluster_state *cluster = &query->cluster;
 
@@ -233,8 +198,8 @@ static void make_forecast(struct cluster_query *query, struct forecast_site *sit
 			continue;
 		for (enum failure failure = 0; failure < FAILURES; failure++)
 			site->fenced_ms[failure] = fencing_time_of_both(site->fenced_ms[failure],
-				fencing_time(
-					cluster->cib, xml_get(node, "uname"), failure, context));
+				fencing_time(cluster->cib, xml_get(node, "uname"), failure,
+					&query->fencing));
 	}
 	site->result = arena_alloc((size_t)cluster->services * sizeof(*site->result));
 	forecast_make(cluster, site);
@@ -254,10 +219,8 @@ static void make_forecasts(struct cluster_query *query, bool reads_disks)
 	}
 	query->fencing = fencing_context_make(query->corosync_conf, watchdog_s, pill_s);
 	query->fencing.facts.members_only = true;
-	for (int i = 0; i < query->sites; i++)
-		make_forecast(query, &query->site[i], &query->fencing);
-	for (int i = 0; i < query->hosts; i++)
-		make_forecast(query, &query->host[i], &query->fencing);
+	for (int i = 0; i < query->sites + query->hosts; i++)
+		make_forecast(query, &query->site[i]);
 }
 
 const struct forecast_site *cluster_query_site(const struct cluster_query *query, const char *site)
@@ -393,17 +356,12 @@ int cluster_query_state(struct cluster_query *ret, char why[REASON_MAX])
 	return run_query(ret, QUERY_STATE, why);
 }
 
-int cluster_query_with_status(
-	struct cluster_query *ret, const xmlNode *status, char why[REASON_MAX])
+int cluster_query_with_status(struct cluster_query *ret, const xmlNode *status)
 {
-	int r = status_check_size(status, why);
-
-	*ret = (struct cluster_query){ 0 };
-	if (r < 0)
-		return r;
-	ret->cib_document = freeze(session_poll(CLUSTER_CIB));
+	*ret = (struct cluster_query){ .cib_document = session_poll(CLUSTER_CIB) };
 	if (!ret->cib_document)
-		return session_explain(why);
+		return session_error();
+	xml_freeze(ret->cib_document);
 	return cluster_state_read(
 		&ret->cluster, xmlDocGetRootElement(ret->cib_document), status, "");
 }

@@ -49,8 +49,7 @@ int cluster_query_state(struct cluster_query *ret, char why[REASON_MAX]);
  * For a caller that polls the scheduler: reads only the CIB. `status` is a <cluster_status>, and
  * must outlive the result.
  */
-int cluster_query_with_status(
-	struct cluster_query *ret, const xmlNode *status, char why[REASON_MAX]);
+int cluster_query_with_status(struct cluster_query *ret, const xmlNode *status);
 
 void cluster_query_free(struct cluster_query *query);
 

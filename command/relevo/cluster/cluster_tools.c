@@ -10,8 +10,6 @@
 #include "cli/common.h"
 #include "cli/session_scope.h"
 
-#define CLUSTER_AT_ONCE 32 /* tools that run at the same time */
-
 static const char *const commands[][6] = {
 	[CLUSTER_CIB] = { PACEMAKER_CIB },
 	[CLUSTER_MONITOR] = { "crm_mon", "--one-shot", "--output-as=xml" },
@@ -48,10 +46,10 @@ static int explain_failure(enum pacemaker_end end, struct cluster_call *call)
 	return 0;
 }
 
-static int make_call(struct cluster_call *call, const struct deadline *deadline)
+static int make_call(struct cluster_call *call)
 {
 	struct pacemaker_call tool = { .argv = call->argv, .input = call->input, .light = true };
-	int r = pacemaker_run(&tool, deadline, &call->text);
+	int r = pacemaker_run(&tool, &call->deadline, &call->text);
 
 	if (r == -ENOENT || r == -EACCES) {
 		snprintf(call->why, REASON_MAX, "pacemaker is not installed here (there is no %s)",
@@ -92,36 +90,22 @@ void cluster_at_once(void *(*work)(void *job), void *jobs, size_t size, int coun
 	sigaction(SIGPIPE, &old, NULL);
 }
 
-struct job {
-	struct cluster_call *call;
-	const struct deadline *deadline;
-};
-
 static void *run_job(void *data)
 {
-	struct job *job = data;
-	struct deadline deadline = *job->deadline;
+	struct cluster_call *call = data;
 
-	if (job->call->most)
-		deadline = deadline_slice(job->deadline, job->call->most);
-	job->call->error = make_call(job->call, &deadline);
+	call->error = make_call(call);
 	return NULL;
 }
 
 void cluster_call_all(struct cluster_call calls[], int count, const struct deadline *deadline)
 {
-	struct job jobs[CLUSTER_AT_ONCE];
-
 	/* Pacemaker's tools initialize GnuTLS themselves when they connect to a remote cluster. */
 	setenv("GNUTLS_NO_IMPLICIT_INIT", "1", 1);
-	for (int next = 0; next < count;) {
-		int some = 0;
-
-		for (; next < count && some < CLUSTER_AT_ONCE; next++)
-			if (!calls[next].text)
-				jobs[some++] = (struct job){ &calls[next], deadline };
-		cluster_at_once(run_job, jobs, sizeof(*jobs), some);
-	}
+	for (int i = 0; i < count; i++)
+		calls[i].deadline =
+			calls[i].most ? deadline_slice(deadline, calls[i].most) : *deadline;
+	cluster_at_once(run_job, calls, sizeof(*calls), count);
 }
 
 const char *cluster_from_file(void)
@@ -134,12 +118,20 @@ struct cluster_call cluster_call_for(enum cluster_document which)
 	return (struct cluster_call){ .argv = commands[which] };
 }
 
-int cluster_parse(struct cluster_call *call, xmlDoc **ret)
+static int check_result(const struct cluster_call *call, char why[REASON_MAX])
 {
-	if (call->error)
-		return call->error;
-	if (call->status)
-		return -EIO;
+	if (call->error == 0 && call->status == 0)
+		return 0;
+	snprintf(why, REASON_MAX, "%s", call->why);
+	return call->error ? call->error : -EIO;
+}
+
+int cluster_parse(const struct cluster_call *call, xmlDoc **ret, char why[REASON_MAX])
+{
+	int r = check_result(call, why);
+
+	if (r < 0)
+		return r;
 	*ret = xml_read_bare(call->text, call->size);
 	if (*ret)
 		return 0;
@@ -148,9 +140,9 @@ int cluster_parse(struct cluster_call *call, xmlDoc **ret)
 	 * 0.
 	 */
 	if (call->size == 0)
-		snprintf(call->why, REASON_MAX, "this needs pacemaker 2.1 or newer");
+		snprintf(why, REASON_MAX, "this needs pacemaker 2.1 or newer");
 	else
-		snprintf(call->why, REASON_MAX, "%s printed no XML", call->argv[0]);
+		snprintf(why, REASON_MAX, "%s printed no XML", call->argv[0]);
 	return -EBADMSG;
 }
 
@@ -171,10 +163,7 @@ int cluster_run_cibadmin(const char *input, const char *const argv[], char why[R
 		return r;
 	cluster_call_all(&call, 1, session_deadline());
 	free(call.text);
-	if (call.error == 0 && call.status == 0)
-		return 0;
-	snprintf(why, REASON_MAX, "%s", call.why);
-	return call.error ? call.error : -EIO;
+	return check_result(&call, why);
 }
 
 int cluster_delete_all(const char *xpath, char why[REASON_MAX])

@@ -27,6 +27,7 @@ struct cluster_call {
 	char why[REASON_MAX];
 	char *text; /* its output, if error is 0; the caller frees it */
 	size_t size;
+	struct deadline deadline; /* set by cluster_call_all() */
 };
 
 /*
@@ -35,10 +36,7 @@ struct cluster_call {
  */
 void cluster_at_once(void *(*work)(void *job), void *jobs, size_t size, int count);
 
-/*
- * Runs the calls in parallel and waits for them, skipping those that already have their text. A
- * non-zero exit code is not an error here.
- */
+/* Runs the calls in parallel and waits for them. A non-zero exit code is not an error here. */
 void cluster_call_all(struct cluster_call calls[], int count, const struct deadline *deadline);
 
 /*
@@ -49,11 +47,11 @@ const char *cluster_from_file(void);
 
 /*
  * Prepares the call for a document, and parses its output for xmlFreeDoc(). 0 or -errno, and a line
- * in the call's `why`: -ENOENT, no pacemaker is installed here; -ENOTCONN, it does not run;
+ * in `why`: -ENOENT, no pacemaker is installed here; -ENOTCONN, it does not run;
  * -ETIMEDOUT, it does not answer.
  */
 struct cluster_call cluster_call_for(enum cluster_document which);
-int cluster_parse(struct cluster_call *call, xmlDoc **ret);
+int cluster_parse(const struct cluster_call *call, xmlDoc **ret, char why[REASON_MAX]);
 
 /* A hint for the user about such an error, or NULL. */
 const char *cluster_hint(int error);

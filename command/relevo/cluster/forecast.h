@@ -55,6 +55,7 @@ struct forecast_site {
 	const char *site;
 	const char *host;         /* the only node that fails; NULL: all of the site */
 	bool quorate;             /* the others keep quorum */
+	const char *graph_text;   /* from forecast_reduce_graph(), in the arena; NULL: not known */
 	const xmlNode *graph;     /* the <transition_graph>; NULL: not known */
 	bool unanswered;          /* the scheduler has failed */
 	bool is_pending;          /* its simulation is not ready yet */

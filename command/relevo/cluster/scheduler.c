@@ -9,7 +9,6 @@
 #include "base/file.h"
 #include "base/state.h"
 #include "cli/common.h"
-#include "cluster/forecast.h"
 #include "cluster/node_status.h"
 #include "cluster/resource_status.h"
 #include "cluster/session.h"
@@ -140,7 +139,7 @@ static int share_input(const char *text)
 	return fd >= 0 && write(fd, text, size) == (ssize_t)size ? steal_fd(&fd) : -1;
 }
 
-static struct cluster_call prepare_forecast(struct run *run, const struct simulation *failure,
+static struct cluster_call prepare_forecast(struct run *run, const struct forecast_site *failure,
 	const xmlNode *cib, const char *text, int shared)
 {
 	begin_call(run,
@@ -172,23 +171,23 @@ long scheduler_estimate(const char *text, int count)
 }
 
 static void take_graph(
-	struct simulation *failure, const struct run *run, const struct cluster_call *call)
+	struct forecast_site *failure, const struct run *run, const struct cluster_call *call)
 {
 	size_t size;
 	auto_free char *graph = call->error || call->status ? NULL : read_file(&run->saved, &size);
 
-	failure->graph = graph ? arena_own(forecast_reduce_graph(graph, size)) : NULL;
+	failure->graph_text = graph ? arena_own(forecast_reduce_graph(graph, size)) : NULL;
 	failure->is_pending = call->error == -ETIMEDOUT;
 }
 
-void scheduler_simulate(struct simulation simulations[], int count, const xmlNode *cib,
+void scheduler_simulate(struct forecast_site simulations[], int count, const xmlNode *cib,
 	const char *text, const struct deadline *deadline)
 {
 	auto_close int shared = share_input(text);
 	int at_once = count_at_once(text);
 
 	for (int next = 0; next < count && deadline_left(deadline);) {
-		struct simulation *failures[AT_ONCE_MAX];
+		struct forecast_site *failures[AT_ONCE_MAX];
 		struct cluster_call calls[AT_ONCE_MAX];
 		struct run runs[AT_ONCE_MAX] = { 0 };
 		int some = 0;
@@ -213,24 +212,19 @@ void scheduler_simulate(struct simulation simulations[], int count, const xmlNod
 /* A CIB as input for the scheduler, for free(). */
 static char *write_input(xmlDoc *cib)
 {
-	char *text = xml_write(cib), *quick;
+	char *text = xml_write(cib);
 
 	if (!text)
 		abort();
-	quick = scheduler_skip_validation(strstr(text, "<cib") ?: text, xmlDocGetRootElement(cib));
-	if (!quick)
-		return text;
-	free(text);
-	return quick;
+	scheduler_skip_validation(strstr(text, "<cib") ?: text, xmlDocGetRootElement(cib));
+	return text;
 }
 
-void scheduler_simulate_draft(struct simulation simulations[], int count, const xmlNode *cib,
+void scheduler_simulate_draft(struct forecast_site simulations[], int count, const xmlNode *cib,
 	const struct deadline *deadline)
 {
 	auto_free char *text = write_input(cib->doc);
 
-	for (int i = 0; i < count; i++)
-		simulations[i].is_pending = true;
 	scheduler_simulate(simulations, count, cib, text, deadline);
 }
 
@@ -258,9 +252,7 @@ static int simulate_once(xmlDoc *cib, const char *failing, enum simulation_depth
 		free(call.text);
 		call.text = read_file(&run.cib, &call.size);
 	}
-	r = cluster_parse(&call, ret);
-	if (r < 0)
-		snprintf(why, REASON_MAX, "%s", call.why);
+	r = cluster_parse(&call, ret, why);
 	free(call.text);
 	run_free(&run);
 	return r;
@@ -304,6 +296,7 @@ bool scheduler_settle(xmlDoc *cib, xmlDoc **ret_reply, xmlDoc **ret_cib)
 	auto_free char *input = write_input(cib), *saved = NULL;
 	struct run run = { 0 };
 	struct cluster_call call;
+	char ignored[REASON_MAX];
 	size_t size;
 
 	*ret_reply = *ret_cib = NULL;
@@ -311,7 +304,7 @@ bool scheduler_settle(xmlDoc *cib, xmlDoc **ret_reply, xmlDoc **ret_cib)
 	call = finish_call(&run, input);
 	cluster_call_all(&call, 1, session_deadline());
 	saved = read_file(&run.cib, &size);
-	if (cluster_parse(&call, ret_reply) == 0 && saved)
+	if (cluster_parse(&call, ret_reply, ignored) == 0 && saved)
 		*ret_cib = xml_read_bare(saved, size);
 	free(call.text);
 	run_free(&run);
@@ -353,23 +346,16 @@ bool scheduler_is_idle(const xmlDoc *reply)
 	return !xml_child(xml_child(xmlDocGetRootElement(reply), "actions"), "node_action");
 }
 
-char *scheduler_skip_validation(const char *text, const xmlNode *cib)
+bool scheduler_skip_validation(char *text, const xmlNode *cib)
 {
 	static const char old[] = "validate-with=\"pacemaker-3.", none[] = "validate-with=\"none\"";
 	int major = 0, minor = 0;
-	char *copy, *at, *end;
+	char *at = strstr(text, old), *end = at ? strchr(at + strlen(old), '"') : NULL;
 
 	sscanf(xml_get(cib, "crm_feature_set"), "%d.%d", &major, &minor);
-	if (major != 3 || minor >= 20)
-		return NULL;
-	copy = strdup(text);
-	at = copy ? strstr(copy, old) : NULL;
-	end = at ? strchr(at + strlen(old), '"') : NULL;
-	if (!end || memchr(copy, '>', (size_t)(at - copy))) {
-		free(copy);
-		return NULL;
-	}
+	if (major != 3 || minor >= 20 || !end || memchr(text, '>', (size_t)(at - text)))
+		return false;
 	memset(at, ' ', (size_t)(end + 1 - at));
 	memcpy(at, none, strlen(none));
-	return copy;
+	return true;
 }

@@ -5,26 +5,18 @@
 
 #include "cli/common.h"
 #include "cluster/cluster_tools.h"
+#include "cluster/forecast.h"
 #include "cluster/resource_status.h"
-
-/* The simulation of one failure. */
-struct simulation {
-	const char *site;  /* that fails */
-	const char *host;  /* the only node of the site that fails; NULL: all */
-	bool quorate;      /* the other nodes keep quorum */
-	bool is_pending;   /* it has not run to its end yet */
-	const char *graph; /* from forecast_reduce_graph(), in the arena; NULL: not known */
-};
 
 /* The present state for the text of a CIB, for cluster_parse(). The caller frees its text. */
 struct cluster_call scheduler_read_state(const char *text, const struct deadline *deadline);
 
 /* Runs the pending simulations on a CIB, which `text` holds too, until the deadline. */
-void scheduler_simulate(struct simulation simulations[], int count, const xmlNode *cib,
+void scheduler_simulate(struct forecast_site simulations[], int count, const xmlNode *cib,
 	const char *text, const struct deadline *deadline);
 
-/* Runs all simulations on a CIB that only exists in a plan. */
-void scheduler_simulate_draft(struct simulation simulations[], int count, const xmlNode *cib,
+/* The same on a CIB that only exists in a plan. */
+void scheduler_simulate_draft(struct forecast_site simulations[], int count, const xmlNode *cib,
 	const struct deadline *deadline);
 
 /* Roughly how many milliseconds so many simulations take for the text of a CIB. */
@@ -47,11 +39,11 @@ bool scheduler_settle(xmlDoc *cib, xmlDoc **ret_reply, xmlDoc **ret_cib);
 const xmlNode *scheduler_final_status(const xmlDoc *reply);
 
 /*
- * A copy of the CIB's text with schema validation turned off. Pacemaker has already validated it,
- * and validation is half of the scheduler's work. NULL if memory ran out or validation is required:
+ * Turns off schema validation in the CIB's text. Pacemaker has already validated it, and
+ * validation is half of the scheduler's work. Returns false if validation is required:
  * Pacemaker 3 (feature set 3.20) always validates, and schemas before 3 must be upgraded.
  */
-char *scheduler_skip_validation(const char *text, const xmlNode *cib);
+bool scheduler_skip_validation(char *text, const xmlNode *cib);
 
 /* The <cluster_status> of a reply, for resource_status.h; or NULL. */
 const xmlNode *scheduler_status(const xmlDoc *reply);

@@ -26,13 +26,11 @@ const char *session_self(void)
 static xmlDoc *take_document(struct cluster_call *call)
 {
 	xmlDoc *document = NULL;
-	int r = cluster_parse(call, &document);
+	int r = cluster_parse(call, &document, session.why);
 
 	free(call->text);
-	if (r < 0) {
+	if (r < 0)
 		session.error = r;
-		memcpy(session.why, call->why, REASON_MAX);
-	}
 	return document;
 }
 

@@ -118,8 +118,7 @@ static int is_ready_for_failback(struct relocation *relocation, const xmlDoc *re
 	session_round();
 	struct preflight preflight = { 0 };
 	struct cluster_query query;
-	char why[REASON_MAX];
-	bool is_known = cluster_query_with_status(&query, scheduler_status(reply), why) == 0;
+	bool is_known = cluster_query_with_status(&query, scheduler_status(reply)) == 0;
 
 	if (is_known) {
 		struct preflight_problems problems = preflight_find_problems(&query);

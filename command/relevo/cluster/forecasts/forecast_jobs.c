@@ -26,14 +26,14 @@
 #define HANDOVER_MS 2000 /* for the previous background process to end */
 
 struct jobs {
-	struct simulation *simulation;
+	struct forecast_site *simulation;
 	int count;
 	const xmlNode *cib;
 	const char *text;
 	struct forecast_cache *cache;
 };
 
-static const char *name_question(const struct simulation *simulation)
+static const char *name_question(const struct forecast_site *simulation)
 {
 	return arena_printf(
 		"%d %s %s", simulation->quorate, simulation->host ?: "*", simulation->site);
@@ -44,12 +44,12 @@ static int take_cached(const struct jobs *jobs)
 {
 	int pending = 0;
 
-	for (struct simulation *one = jobs->simulation; one < jobs->simulation + jobs->count;
+	for (struct forecast_site *one = jobs->simulation; one < jobs->simulation + jobs->count;
 		one++) {
 		const char *graph = forecast_cache_find(jobs->cache, name_question(one));
 
 		if (one->is_pending && graph) {
-			one->graph = *graph ? arena_printf("%s", graph) : NULL;
+			one->graph_text = *graph ? arena_printf("%s", graph) : NULL;
 			one->is_pending = false;
 		}
 		pending += one->is_pending;
@@ -63,8 +63,8 @@ static void run_in_foreground(const struct jobs *jobs, const struct deadline *de
 	for (int i = 0; i < jobs->count; i++) {
 		const char *question = name_question(&jobs->simulation[i]);
 
-		if (jobs->simulation[i].graph && !forecast_cache_find(jobs->cache, question))
-			forecast_cache_add(jobs->cache, question, jobs->simulation[i].graph);
+		if (jobs->simulation[i].graph_text && !forecast_cache_find(jobs->cache, question))
+			forecast_cache_add(jobs->cache, question, jobs->simulation[i].graph_text);
 	}
 }
 
@@ -87,13 +87,13 @@ static void run_in_background(void *data)
 	if (state_save(&state) < 0)
 		return;
 	forecast_cache_reload(jobs->cache);
-	for (struct simulation *one = jobs->simulation; take_cached(jobs); one++) {
+	for (struct forecast_site *one = jobs->simulation; take_cached(jobs); one++) {
 		if (!one->is_pending)
 			continue;
 		deadline = deadline_in(patience);
 		scheduler_simulate(one, 1, jobs->cib, jobs->text, &deadline);
 		one->is_pending = false;
-		forecast_cache_add(jobs->cache, name_question(one), one->graph ?: "");
+		forecast_cache_add(jobs->cache, name_question(one), one->graph_text ?: "");
 		if (!forecast_cache_save(jobs->cache))
 			break;
 	}
@@ -116,7 +116,7 @@ static bool keep_current_job(const struct forecast_cache *cache)
 	return false;
 }
 
-void forecast_jobs_run(struct simulation simulations[], int count, const xmlNode *cib,
+void forecast_jobs_run(struct forecast_site simulations[], int count, const xmlNode *cib,
 	const char *text, struct forecast_cache *cache)
 {
 	struct jobs jobs = { simulations, count, cib, text, cache };
@@ -129,8 +129,6 @@ void forecast_jobs_run(struct simulation simulations[], int count, const xmlNode
 	if (wait_ms < cli_options.timeout - RESERVE_MS)
 		wait_ms = cli_options.timeout - RESERVE_MS;
 	deadline = deadline_in(wait_ms);
-	for (int i = 0; i < count; i++)
-		simulations[i].is_pending = true;
 	pending = take_cached(&jobs);
 	is_quick = pending && scheduler_estimate(text, pending) <= 2 * wait_ms;
 	if (is_quick && has_job) {

@@ -10,10 +10,10 @@
 #include "cluster/scheduler.h"
 
 /*
- * Sets the `graph` of each simulation, or `is_pending`, or neither if the scheduler has failed.
+ * Sets the `graph_text` of each pending simulation, unless it stays pending or the scheduler fails.
  * `text` is the CIB as input for the scheduler. The graphs are in the arena.
  */
-void forecast_jobs_run(struct simulation simulations[], int count, const xmlNode *cib,
+void forecast_jobs_run(struct forecast_site simulations[], int count, const xmlNode *cib,
 	const char *text, struct forecast_cache *cache);
 
 #endif
