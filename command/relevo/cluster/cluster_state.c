@@ -19,22 +19,17 @@
 #include "cluster/resource_status.h"
 #include "drbd/fence_view.h"
 
-static void read_mirrors(struct cluster_state *cluster)
+static void add_mirror(struct cluster_state *cluster, struct cluster_service *service)
 {
-	for (int i = 0; i < cluster->services; i++) {
-		struct cluster_service *service = &cluster->service[i];
-		const xmlNode *primitive = cib_next_part(service->resource, NULL);
-		const char *name = cib_parameter(primitive, "drbd_resource");
+	const xmlNode *primitive = cib_next_part(service->resource, NULL);
+	const char *name = cib_parameter(primitive, "drbd_resource");
 
-		if (service->kind != KIND_MIRROR)
-			continue;
-		service->drbd = cluster->mirrors;
-		cluster->mirror[cluster->mirrors++] = (struct cluster_drbd){
-			.service = i,
-			.resource = *name ? name : service->name,
-			.primitive = primitive,
-		};
-	}
+	service->drbd = cluster->mirrors;
+	cluster->mirror[cluster->mirrors++] = (struct cluster_drbd){
+		.service = (int)(service - cluster->service),
+		.resource = *name ? name : service->name,
+		.primitive = primitive,
+	};
 }
 
 static void link_mirror(struct cluster_state *cluster, int service, int mirror)
@@ -126,8 +121,7 @@ static void link_named_mirrors(
 
 static void link_mirrors(struct cluster_state *cluster)
 {
-	const xmlNode *constraints =
-		xml_child(xml_child(cluster->cib, "configuration"), "constraints");
+	const xmlNode *constraints = xml_child(cib_configuration(cluster->cib), "constraints");
 	struct key_table *by_name = key_table_new(cluster->mirrors);
 
 	for (int i = 0; i < cluster->mirrors; i++) {
@@ -282,21 +276,25 @@ node_set service_nodes(const struct cluster_service *service)
 	return node_set_or(service->on, service->copies);
 }
 
+bool service_may_have_replicas(
+	const struct cluster_state *cluster, const struct cluster_service *service, int node)
+{
+	for (int i = 0; i < service->mirrors; i++)
+		if (constraints_forbid(cluster->mirror[service->mirror[i]].primitive,
+			    cluster->node[node].name))
+			return false;
+	return true;
+}
+
 node_set service_allowed_nodes(
 	const struct cluster_state *cluster, const struct cluster_service *service)
 {
 	node_set set = { 0 };
 
-	for (int i = 0; i < cluster->nodes; i++) {
-		const char *name = cluster->node[i].name;
-		bool is_allowed = !constraints_forbid(service->resource, name);
-
-		for (int j = 0; j < service->mirrors && is_allowed; j++)
-			is_allowed = !constraints_forbid(
-				cluster->mirror[service->mirror[j]].primitive, name);
-		if (is_allowed)
+	for (int i = 0; i < cluster->nodes; i++)
+		if (!constraints_forbid(service->resource, cluster->node[i].name) &&
+			service_may_have_replicas(cluster, service, i))
 			node_set_add(&set, i);
-	}
 	return set;
 }
 
@@ -367,10 +365,9 @@ bool cluster_primitive_stays_stopped(const struct cluster_state *cluster, const 
 static void read_locations(struct cluster_service *service, const struct cluster_state *cluster)
 {
 	const xmlNode *element = find_status(cluster, service->name);
-	struct resource_places places = { 0 };
+	struct resource_places places = status_places(cluster->status, element);
 
-	if (element)
-		places = status_places(cluster->status, element);
+	service->managed = status_is_managed(element);
 	service->promotable = xml_is(element, "multi_state", "true");
 	service->on = service->promotable ? places.promoted : places.all;
 	service->copies = node_set_minus(places.some, service->on);
@@ -395,8 +392,7 @@ long service_open_connections(
 {
 	long count = 0;
 
-	for (const xmlNode *part = cib_next_part(service->resource, NULL); part;
-		part = cib_next_part(service->resource, part)) {
+	cib_each_part (part, service->resource) {
 		long left = old_connections_count(cluster->old_connections, cluster->cib,
 			xml_get(part, "id"), cluster->node[node].name);
 
@@ -471,42 +467,24 @@ static void read_nodes(struct cluster_state *cluster, const char *fencings)
 
 /* Services */
 
-static long long find_start_time(
-	const struct cluster_state *cluster, const struct cluster_service *service)
+/* Reads since when the service is active on a node, and whether it is degraded there. */
+static void read_history(
+	struct cluster_service *service, const struct cluster_state *cluster, int node)
 {
+	const char *name = cluster->node[node].name;
 	bool spread = service->clone && node_set_count(service->on) > 1;
-	long long found = 0;
+	long long since = 0;
 
-	for (int i = 0; i < cluster->nodes; i++) {
-		long long since = 0;
+	cib_each_part (part, service->resource) {
+		long long when = history_since(cluster->cib, name, xml_get(part, "id"));
 
-		for (const xmlNode *part = cib_next_part(service->resource, NULL);
-			part && node_set_has(service->on, i);
-			part = cib_next_part(service->resource, part)) {
-			long long when = history_since(
-				cluster->cib, cluster->node[i].name, xml_get(part, "id"));
-
-			since = when > since ? when : since;
-		}
-		if (since && (!found || (spread ? since < found : since > found)))
-			found = since;
+		since = when > since ? when : since;
+		if (history_degraded(cluster->cib, name, xml_get(part, "id"), NULL))
+			node_set_add(&service->degraded, node);
 	}
-	return found;
-}
-
-static node_set find_degraded(
-	const struct cluster_state *cluster, const struct cluster_service *service)
-{
-	node_set degraded = { 0 };
-
-	for (int i = 0; i < cluster->nodes; i++)
-		for (const xmlNode *part = cib_next_part(service->resource, NULL);
-			part && node_set_has(service_nodes(service), i);
-			part = cib_next_part(service->resource, part))
-			if (history_degraded(
-				    cluster->cib, cluster->node[i].name, xml_get(part, "id"), NULL))
-				node_set_add(&degraded, i);
-	return degraded;
+	if (since && node_set_has(service->on, node) &&
+		(!service->since || (spread ? since < service->since : since > service->since)))
+		service->since = since;
 }
 
 static bool is_service(const xmlNode *agent)
@@ -559,23 +537,18 @@ static bool describe_service(
 		.home = constraints_home(resource),
 		.local_host = allow_list_local_host(resource),
 		.wanted = is_wanted(resource),
-		.managed = status_is_managed(find_status(cluster, xml_get(resource, "id"))),
 	};
 	cib_each_part (part, resource)
 		ret->memory += cib_memory(part) > 0 ? cib_memory(part) : 0;
 	read_locations(ret, cluster);
-	ret->since = find_start_time(cluster, ret);
-	ret->degraded = find_degraded(cluster, ret);
 	return true;
 }
 
 static void read_services(struct cluster_state *cluster)
 {
-	const xmlNode *resources = xml_child(xml_child(cluster->cib, "configuration"), "resources");
-	size_t count = 0;
+	const xmlNode *resources = xml_child(cib_configuration(cluster->cib), "resources");
+	size_t count = xmlChildElementCount((xmlNode *)resources);
 
-	xml_each (one, resources, NULL)
-		count++;
 	cluster->service = arena_alloc(count * sizeof(*cluster->service));
 	cluster->mirror = arena_alloc(count * sizeof(*cluster->mirror));
 	cluster->services_by_name = key_table_new((int)count);
@@ -585,9 +558,13 @@ static void read_services(struct cluster_state *cluster)
 		if (xml_named(one, "template") || !describe_service(cluster, one, service))
 			continue;
 		key_table_add(cluster->services_by_name, service->name, cluster->services++);
+		if (service->kind == KIND_MIRROR)
+			add_mirror(cluster, service);
 		for (int i = 0; i < cluster->nodes; i++)
-			if (node_set_has(service_nodes(service), i))
+			if (node_set_has(service_nodes(service), i)) {
 				cluster->node[i].runs = true;
+				read_history(service, cluster, i);
+			}
 	}
 }
 
@@ -606,7 +583,6 @@ int cluster_state_read(
 		return -E2BIG;
 	read_nodes(ret, fencings);
 	read_services(ret);
-	read_mirrors(ret);
 	link_mirrors(ret);
 	find_tickets(ret);
 	return 0;

@@ -120,6 +120,10 @@ bool service_is_drained(const struct cluster_state *cluster, const struct cluste
 /* The nodes with an instance of the service, in any role. */
 node_set service_nodes(const struct cluster_service *service);
 
+/* False if the constraints keep one of the service's DRBD resources off the node. */
+bool service_may_have_replicas(
+	const struct cluster_state *cluster, const struct cluster_service *service, int node);
+
 /* The nodes on which the constraints let the service and its DRBD resources run. */
 node_set service_allowed_nodes(
 	const struct cluster_state *cluster, const struct cluster_service *service);

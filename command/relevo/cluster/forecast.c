@@ -58,15 +58,6 @@ static const char *resource_of(const xmlNode *action)
 	return xml_get(xml_child(action, "primitive"), "id");
 }
 
-/* True for an action of the primitive or of one of its clone instances. */
-static bool is_instance_of(const xmlNode *action, const char *primitive)
-{
-	const char *id = resource_of(action);
-	size_t length = strlen(primitive);
-
-	return strncmp(id, primitive, length) == 0 && (!id[length] || id[length] == ':');
-}
-
 static long find_duration(const xmlNode *action, const xmlNode *cib)
 {
 	const char *operation = xml_get(action, "operation");
@@ -168,9 +159,7 @@ static node_set graph_fenced(const struct graph *graph, const struct cluster_sta
 	node_set fenced = { 0 };
 
 	for (long id = 0; id < graph->count; id++)
-		if (graph->actions[id].xml)
-			fenced = node_set_or(
-				fenced, node_of(graph->actions[id].xml, cluster, fencing));
+		fenced = node_set_or(fenced, node_of(graph->actions[id].xml, cluster, fencing));
 	return fenced;
 }
 
@@ -190,7 +179,8 @@ static node_set graph_final_nodes(const struct graph *graph, const struct cluste
 	key_table_each (id, graph->by_resource, primitive, graph->count) {
 		const xmlNode *action = graph->actions[id].xml;
 
-		if (!xml_named(action, "rsc_op") || !is_instance_of(action, primitive))
+		if (!xml_named(action, "rsc_op") ||
+			!history_is_instance(resource_of(action), primitive))
 			continue;
 		begun = node_set_or(begun, node_of(action, cluster, promoted ? promote : start));
 		ended = node_set_or(ended, node_of(action, cluster, promoted ? demote : stop));
@@ -224,29 +214,26 @@ static long find_end(struct graph *graph, long id)
 }
 
 /*
- * Milliseconds until the primitive has been started or promoted on all its target nodes; 0 if it
- * has no such action, -1 if a duration is unknown.
+ * Milliseconds until each member of the service has been started or promoted on all its target
+ * nodes; 0 if none has such an action, -1 if a duration is unknown.
  */
-static long graph_start_duration(struct graph *graph, const char *primitive)
+static long find_start_duration(const struct cluster_service *service, struct graph *graph)
 {
 	long last = 0;
 
-	key_table_each (id, graph->by_resource, primitive, graph->count) {
-		const struct action *action = &graph->actions[id];
-		long end;
+	cib_each_part (part, service->resource)
+		key_table_each (id, graph->by_resource, xml_get(part, "id"), graph->count) {
+			const xmlNode *action = graph->actions[id].xml;
 
-		if (!xml_named(action->xml, "rsc_op") ||
-			strcmp(resource_of(action->xml), primitive) != 0 ||
-			(!xml_is(action->xml, "operation", "start") &&
-				!xml_is(action->xml, "operation", "migrate_from") &&
-				!xml_is(action->xml, "operation", "promote")))
-			continue;
-		if (action->duration < 0)
-			return -1;
-		end = find_end(graph, id);
-		if (end > last)
-			last = end;
-	}
+			if (!xml_named(action, "rsc_op") ||
+				!xml_is(part, "id", resource_of(action)) ||
+				!history_is_start(action))
+				continue;
+			if (graph->actions[id].duration < 0)
+				return -1;
+			if (find_end(graph, id) > last)
+				last = find_end(graph, id);
+		}
 	return last;
 }
 
@@ -297,20 +284,15 @@ static node_set failing_nodes(const struct cluster_state *cluster, const struct 
 	return host < 0 ? cluster_site_nodes(cluster, site->site) : node_set_of(host);
 }
 
-/* The time until the last member of a service has started. */
-static long find_start_duration(const struct cluster_service *service, struct graph *graph)
+__attribute__((format(printf, 3, 4))) static void set_cause(
+	struct forecast *ret, enum forecast_cause cause, const char *format, ...)
 {
-	long last = 0;
+	va_list args;
 
-	cib_each_part (part, service->resource) {
-		long served = graph_start_duration(graph, xml_get(part, "id"));
-
-		if (served < 0)
-			return -1;
-		if (served > last)
-			last = served;
-	}
-	return last;
+	ret->cause = cause;
+	va_start(args, format);
+	ret->reason = arena_vprintf(format, args);
+	va_end(args);
 }
 
 /* Looks for a DRBD resource of the service whose replica on `node` blocks a failover. */
@@ -324,15 +306,12 @@ static bool find_blocking_replica(const struct cluster_state *cluster,
 
 		if (!replica.blocks_failover)
 			continue;
-		ret->cause = CAUSE_MIRROR;
 		ret->blamed = node;
 		if (resync)
-			snprintf(ret->reason, sizeof(ret->reason),
-				"the replica of %.60s on %.60s is %.*s synchronised", name,
-				cluster->node[node].name, (int)strcspn(resync, " "), resync);
+			set_cause(ret, CAUSE_MIRROR, "the replica of %s on %s is %.*s synchronised",
+				name, cluster->node[node].name, (int)strcspn(resync, " "), resync);
 		else
-			snprintf(ret->reason, sizeof(ret->reason),
-				"the replica of %.60s on %.60s %.99s", name,
+			set_cause(ret, CAUSE_MIRROR, "the replica of %s on %s %s", name,
 				cluster->node[node].name, replica.problem);
 		return true;
 	}
@@ -348,10 +327,8 @@ static bool loses_data(const struct cluster_state *cluster, const struct cluster
 
 		if (node < 0 || !node_set_has(lost, node))
 			continue;
-		ret->cause = CAUSE_MIRROR;
 		ret->blamed = node;
-		snprintf(ret->reason, sizeof(ret->reason),
-			"%.60s's only UpToDate replica is on %.60s",
+		set_cause(ret, CAUSE_MIRROR, "%s's only UpToDate replica is on %s",
 			cluster->mirror[service->mirror[i]].resource, cluster->node[node].name);
 		return true;
 	}
@@ -431,17 +408,6 @@ node_set *forecast_places(const struct cluster_state *cluster, const xmlNode *gr
 	return places;
 }
 
-__attribute__((format(printf, 3, 4))) static void set_cause(
-	struct forecast *ret, enum forecast_cause cause, const char *format, ...)
-{
-	va_list args;
-
-	ret->cause = cause;
-	va_start(args, format);
-	vsnprintf(ret->reason, sizeof(ret->reason), format, args);
-	va_end(args);
-}
-
 static bool find_host_fault(const struct cluster_state *cluster,
 	const struct cluster_service *service, int node, struct forecast *ret)
 {
@@ -451,7 +417,7 @@ static bool find_host_fault(const struct cluster_state *cluster,
 	if (!fault)
 		return false;
 	ret->blamed = node;
-	set_cause(ret, CAUSE_HOST_FAULT, "on %.60s, %s", cluster->node[node].name, fault->text);
+	set_cause(ret, CAUSE_HOST_FAULT, "on %s, %s", cluster->node[node].name, fault->text);
 	return true;
 }
 
@@ -463,16 +429,6 @@ static bool has_surviving_host(const struct cluster_state *cluster, node_set los
 			(cluster->node[i].runs || cluster->node[i].memory >= 0))
 			return true;
 	return false;
-}
-
-static bool may_have_replica(
-	const struct cluster_state *cluster, const struct cluster_service *service, int node)
-{
-	for (int i = 0; i < service->mirrors; i++)
-		if (constraints_forbid(cluster->mirror[service->mirror[i]].primitive,
-			    cluster->node[node].name))
-			return false;
-	return true;
 }
 
 static bool lacks_room(const struct cluster_state *cluster, const struct cluster_service *service,
@@ -501,7 +457,7 @@ static void check_overcommit(const struct cluster_state *cluster,
 	if (room >= 0)
 		return;
 	ret->missing = -room;
-	set_cause(ret, CAUSE_MEMORY, "%.60s would be overcommitted by %s of memory",
+	set_cause(ret, CAUSE_MEMORY, "%s would be overcommitted by %s of memory",
 		cluster->node[node].name, memory_format(-room));
 }
 
@@ -545,18 +501,18 @@ static void explain_outage(const struct cluster_state *cluster, const struct for
 	int idle;
 
 	if (service->local_host && node_set_overlaps(service->on, lost)) {
-		set_cause(ret, CAUSE_LOCAL, "it has no failover, its disks are on %.60s alone",
+		set_cause(ret, CAUSE_LOCAL, "it has no failover, its disks are on %s alone",
 			service->local_host);
 		return;
 	}
 	if (node_set_count(allowed) > 1 && !node_set_any(others) &&
 		has_surviving_host(cluster, lost) && !is_banned_for_now(cluster, service) &&
 		!has_pool_elsewhere(cluster, service, lost)) {
-		set_cause(ret, CAUSE_SITE, "it may run only at site %.60s", site->site);
+		set_cause(ret, CAUSE_SITE, "it may run only at site %s", site->site);
 		return;
 	}
 	if (!site->quorate) {
-		set_cause(ret, CAUSE_QUORUM, "no quorum without %.60s", site->site);
+		set_cause(ret, CAUSE_QUORUM, "no quorum without %s", site->site);
 		return;
 	}
 	if (cib_is_true(cib_property(cluster->cib, "maintenance-mode"))) {
@@ -564,12 +520,12 @@ static void explain_outage(const struct cluster_state *cluster, const struct for
 		return;
 	}
 	if (is_unclean(cluster, site, graph)) {
-		set_cause(ret, CAUSE_FENCING, "nothing can fence %.60s", site->site);
+		set_cause(ret, CAUSE_FENCING, "nothing can fence %s", site->site);
 		return;
 	}
 	for (int i = 0; i < cluster->nodes; i++)
 		if (!node_set_has(lost, i) && cluster->node[i].state == NODE_ONLINE &&
-			cluster->node[i].runs && may_have_replica(cluster, service, i) &&
+			cluster->node[i].runs && service_may_have_replicas(cluster, service, i) &&
 			find_blocking_replica(cluster, service, i, ret))
 			return;
 	if (lacks_room(cluster, service, graph, lost, ret))
@@ -581,7 +537,7 @@ static void explain_outage(const struct cluster_state *cluster, const struct for
 
 		if (limit)
 			set_cause(ret, CAUSE_UTILIZATION,
-				"no node has enough of the utilization %.60s left", limit);
+				"no node has enough of the utilization %s left", limit);
 		else
 			set_cause(ret, CAUSE_OTHER, "no other node may run it now");
 		return;
@@ -589,12 +545,7 @@ static void explain_outage(const struct cluster_state *cluster, const struct for
 	ret->blamed = idle;
 	state = cluster->node[idle].state;
 	set_cause(ret, state == NODE_STANDBY ? CAUSE_STANDBY : CAUSE_NODE_MAINTENANCE,
-		"%.60s is in %s", cluster->node[idle].name, node_state_name(state));
-}
-
-static bool is_whole_cluster(const struct cluster_state *cluster, node_set lost)
-{
-	return cluster->nodes > 0 && node_set_count(lost) == cluster->nodes;
+		"%s is in %s", cluster->node[idle].name, node_state_name(state));
 }
 
 /* True for the booth daemon of a site, which cannot run anywhere else. */
@@ -612,14 +563,15 @@ static void forecast_service(const struct cluster_state *cluster, const struct f
 	const struct cluster_service *service, struct graph *graph, struct forecast *ret)
 {
 	node_set lost = failing_nodes(cluster, site);
+	bool loses_cluster = cluster->nodes > 0 && node_set_count(lost) == cluster->nodes;
 	node_set remaining, arrived;
 
-	*ret = (struct forecast){ .ms = -1 };
-	if (is_whole_cluster(cluster, lost) && has_booth(service))
+	*ret = (struct forecast){ .ms = -1, .reason = "" };
+	if (loses_cluster && has_booth(service))
 		return;
-	if (node_set_any(service->on) && service->ticket && is_whole_cluster(cluster, lost)) {
+	if (node_set_any(service->on) && service->ticket && loses_cluster) {
 		ret->kind = FORECAST_LEAVES;
-		snprintf(ret->reason, sizeof(ret->reason), "ticket %.200s", service->ticket);
+		ret->reason = arena_printf("ticket %s", service->ticket);
 		return;
 	}
 	if (!graph || !node_set_any(service->on))
@@ -634,23 +586,22 @@ static void forecast_service(const struct cluster_state *cluster, const struct f
 		explain_outage(cluster, site, service, graph, ret);
 	} else if (loses_data(cluster, service, lost, ret)) {
 		ret->kind = FORECAST_ENDS;
-		ret->on = (node_set){ 0 };
 	} else if (node_set_overlaps(remaining, ret->on)) {
 		ret->kind = FORECAST_STAYS;
 		ret->loses_replica = has_replica_on(cluster, service, lost);
 	} else if (find_blocking_replica(cluster, service, node_set_first(arrived), ret) ||
 		   find_host_fault(cluster, service, node_set_first(arrived), ret)) {
 		ret->kind = FORECAST_ENDS;
-		ret->on = (node_set){ 0 };
 	} else if (service->firmware != LOCAL_FIRMWARE_NONE) {
 		ret->kind = FORECAST_ENDS;
-		ret->on = (node_set){ 0 };
 		set_cause(ret, CAUSE_FIRMWARE, "%s", local_firmware_explain(service->firmware));
 	} else {
 		ret->kind = FORECAST_MOVES;
 		ret->ms = find_start_duration(service, graph);
 		check_overcommit(cluster, service, graph, ret);
 	}
+	if (ret->kind == FORECAST_ENDS)
+		ret->on = (node_set){ 0 };
 }
 
 void forecast_make(const struct cluster_state *cluster, struct forecast_site *site)

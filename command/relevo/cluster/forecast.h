@@ -40,9 +40,9 @@ enum forecast_cause {
 
 struct forecast {
 	enum forecast_kind kind;
-	node_set on;      /* where it runs then */
-	long ms;          /* from the end of fencing until it serves there; -1: not known */
-	char reason[256]; /* why it ends, or "ticket NAME" */
+	node_set on;        /* where it runs then */
+	long ms;            /* from the end of fencing until it serves there; -1: not known */
+	const char *reason; /* why it ends, "ticket NAME" or ""; in the arena */
 	enum forecast_cause cause;
 	int blamed;         /* the node to which the cause applies */
 	long long missing;  /* MiB, for CAUSE_MEMORY */

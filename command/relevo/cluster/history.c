@@ -23,10 +23,8 @@ const char *history_attribute(const xmlNode *cib, const char *node, const char *
 		"instance_attributes", name);
 }
 
-/* True if an entry belongs to the resource or to one of its clone instances. */
-static bool is_instance_of(const xmlNode *entry, const char *resource)
+bool history_is_instance(const char *id, const char *resource)
 {
-	const char *id = xml_get(entry, "id");
 	size_t length = strlen(resource);
 
 	return strncmp(id, resource, length) == 0 && (!id[length] || id[length] == ':');
@@ -37,26 +35,30 @@ static void add_entry_names(struct xml_keys *keys, const xmlNode *entry)
 	xml_keys_add_prefixes(keys, xml_get(entry, "id"), ':');
 }
 
-static const xmlNode *get_entries(const xmlNode *state)
-{
-	return xml_child(xml_child(state, "lrm"), "lrm_resources");
-}
-
-static const xmlNode *first_entry(const xmlNode *state)
-{
-	return xml_child(get_entries(state), "lrm_resource");
-}
-
-/* The entry of a resource after `last`, or the first one with NULL. */
+/* The entry after `last`, or the first one with NULL. With `resource`, only that resource's. */
 static const xmlNode *next_entry(const xmlNode *state, const char *resource, const xmlNode *last)
 {
 	static const struct xml_index by_resource = { .child_name = "lrm_resource",
 		.add_keys = add_entry_names };
+	const xmlNode *entries = xml_child(xml_child(state, "lrm"), "lrm_resources");
 
+	if (!resource)
+		return last ? xml_next(last, "lrm_resource") : xml_child(entries, "lrm_resource");
 	do
-		last = xml_lookup(&by_resource, get_entries(state), resource, last);
-	while (last && !is_instance_of(last, resource));
+		last = xml_lookup(&by_resource, entries, resource, last);
+	while (last && !history_is_instance(xml_get(last, "id"), resource));
 	return last;
+}
+
+/* The same for the records in those entries. */
+static const xmlNode *next_record(const xmlNode *state, const char *resource, const xmlNode *last)
+{
+	const xmlNode *entry = last ? last->parent : NULL;
+	const xmlNode *record = last ? xml_next(last, "lrm_rsc_op") : NULL;
+
+	while (!record && (entry = next_entry(state, resource, entry)))
+		record = xml_child(entry, "lrm_rsc_op");
+	return record;
 }
 
 static bool is_action(const xmlNode *record, const char *const names[])
@@ -65,6 +67,11 @@ static bool is_action(const xmlNode *record, const char *const names[])
 		if (xml_is(record, "operation", *names))
 			return true;
 	return false;
+}
+
+bool history_is_start(const xmlNode *action)
+{
+	return is_action(action, (const char *const[]){ "start", "promote", "migrate_from", NULL });
 }
 
 /* 0 success, 8 promoted, 190 and 191 the same but degraded. */
@@ -88,18 +95,17 @@ static long long time_of(const xmlNode *record)
 
 static long long entry_since(const xmlNode *entry)
 {
-	static const char *const starts[] = { "start", "promote", "migrate_from", NULL };
 	static const char *const checks[] = { "monitor", "reload", "reload-agent", NULL };
 	long long begun = 0, seen = 0;
 
 	xml_each (record, entry, "lrm_rsc_op") {
 		long long when = time_of(record);
 
-		if (is_action(record, starts) && xml_is(record, "op-status", "-1"))
+		if (history_is_start(record) && xml_is(record, "op-status", "-1"))
 			return 0; /* a start is pending, so the other records are stale */
 		if (!found_running(record) || when <= 0)
 			continue;
-		if (is_action(record, starts) && when > begun)
+		if (history_is_start(record) && when > begun)
 			begun = when;
 		if (is_action(record, checks) && (!seen || when < seen))
 			seen = when;
@@ -127,38 +133,33 @@ static const xmlNode *find_record(const xmlNode *state, const char *resource, co
 {
 	const xmlNode *found = NULL;
 
-	for (const xmlNode *entry = next_entry(state, resource, NULL); entry;
-		entry = next_entry(state, resource, entry))
-		xml_each (record, entry, "lrm_rsc_op")
-			if (xml_is(record, "operation", action) && xml_is(record, "rc-code", "0") &&
-				(!found || time_of(record) > time_of(found)))
-				found = record;
+	for (const xmlNode *record = NULL; (record = next_record(state, resource, record));)
+		if (xml_is(record, "operation", action) && xml_is(record, "rc-code", "0") &&
+			(!found || time_of(record) > time_of(found)))
+			found = record;
 	return found;
 }
 
 long long history_begun(const xmlNode *cib, const char *node, const char *resource)
 {
 	const xmlNode *state = history_node(cib, node);
-	const xmlNode *started = find_record(state, resource, "start");
-	const xmlNode *promoted = find_record(state, resource, "promote");
+	long long started = time_of(find_record(state, resource, "start"));
+	long long promoted = time_of(find_record(state, resource, "promote"));
 
-	if (!started || (promoted && time_of(promoted) > time_of(started)))
-		started = promoted;
-	return started ? time_of(started) : 0;
+	return promoted > started ? promoted : started;
 }
 
 long long history_oldest(const xmlNode *cib, const char *node)
 {
-	const xmlNode *state = xml_child(xml_child(cib, "status"), "node_state");
 	long long oldest = 0;
 
-	for (; state; state = xml_next(state, "node_state"))
-		for (const xmlNode *entry = first_entry(state);
-			entry && (!node || xml_is(state, "uname", node));
-			entry = xml_next(entry, "lrm_resource"))
-			xml_each (record, entry, "lrm_rsc_op")
-				if (time_of(record) > 0 && (!oldest || time_of(record) < oldest))
-					oldest = time_of(record);
+	xml_each (state, xml_child(cib, "status"), "node_state") {
+		if (node && !xml_is(state, "uname", node))
+			continue;
+		for (const xmlNode *record = NULL; (record = next_record(state, NULL, record));)
+			if (time_of(record) > 0 && (!oldest || time_of(record) < oldest))
+				oldest = time_of(record);
+	}
 	return oldest;
 }
 
@@ -181,14 +182,12 @@ bool history_has_arrival(const xmlNode *cib, const char *node, const char *resou
 
 long long history_stopped(const xmlNode *cib, const char *node, const char *resource)
 {
-	const xmlNode *record = find_record(history_node(cib, node), resource, "stop");
-
-	return record ? time_of(record) : 0;
+	return time_of(find_record(history_node(cib, node), resource, "stop"));
 }
 
 static long duration_of(const xmlNode *record)
 {
-	const char *text = record ? xml_get(record, "exec-time") : "";
+	const char *text = xml_get(record, "exec-time");
 
 	return *text ? atol(text) : -1;
 }
@@ -233,11 +232,11 @@ static bool supersedes_monitor(const xmlNode *record, const xmlNode *other)
  * True if the resource has since been started, stopped, promoted or demoted, or a later monitor
  * found it healthy. Pacemaker keeps the last failed result regardless.
  */
-static bool is_outdated(const xmlNode *entry, const xmlNode *record)
+static bool is_outdated(const xmlNode *record)
 {
 	static const char *const changes[] = { "start", "stop", "promote", "demote", NULL };
 
-	xml_each (other, entry, "lrm_rsc_op")
+	xml_each (other, record->parent, "lrm_rsc_op")
 		if (is_newer(other, record) &&
 			(is_action(other, changes) ||
 				(supersedes_monitor(other, record) && !is_degraded(other))))
@@ -279,12 +278,10 @@ const char *history_degraded(
 	const xmlNode *state = history_node(cib, node), *found = NULL;
 	const char *later;
 
-	for (const xmlNode *entry = next_entry(state, resource, NULL); entry;
-		entry = next_entry(state, resource, entry))
-		xml_each (record, entry, "lrm_rsc_op")
-			if (is_degraded(record) && !is_outdated(entry, record) &&
-				(!found || is_newer(record, found)))
-				found = record;
+	for (const xmlNode *record = NULL; (record = next_record(state, resource, record));)
+		if (is_degraded(record) && !is_outdated(record) &&
+			(!found || is_newer(record, found)))
+			found = record;
 	if (!found)
 		return NULL;
 	later = find_later_reason(cib, node, resource);
@@ -381,32 +378,20 @@ static bool is_failed_migration(const xmlNode *record)
 	       !is_forgiven(record);
 }
 
-static const xmlNode *next_record(
-	const xmlNode *node_state, const xmlNode *last, bool (*matches)(const xmlNode *))
-{
-	const xmlNode *entry = last ? last->parent : first_entry(node_state);
-	const xmlNode *record =
-		last ? xml_next(last, "lrm_rsc_op") : xml_child(entry, "lrm_rsc_op");
-
-	while (entry && !(record && matches(record))) {
-		if (record)
-			record = xml_next(record, "lrm_rsc_op");
-		if (record)
-			continue;
-		entry = xml_next(entry, "lrm_resource");
-		record = xml_child(entry, "lrm_rsc_op");
-	}
-	return entry ? record : NULL;
-}
-
 const xmlNode *history_next_failure(const xmlNode *node_state, const xmlNode *last)
 {
-	return next_record(node_state, last, is_failure);
+	do
+		last = next_record(node_state, NULL, last);
+	while (last && !is_failure(last));
+	return last;
 }
 
 const xmlNode *history_next_failed_migration(const xmlNode *node_state, const xmlNode *last)
 {
-	return next_record(node_state, last, is_failed_migration);
+	do
+		last = next_record(node_state, NULL, last);
+	while (last && !is_failed_migration(last));
+	return last;
 }
 
 bool history_is_last_action(const xmlNode *record)
@@ -462,12 +447,11 @@ bool history_runs(const xmlNode *cib, const char *node)
 {
 	static const char *const starts[] = { "start", "promote", "demote", "migrate_from",
 		"monitor", NULL };
+	const xmlNode *state = history_node(cib, node);
 
-	for (const xmlNode *entry = first_entry(history_node(cib, node)); entry;
-		entry = xml_next(entry, "lrm_resource"))
-		xml_each (record, entry, "lrm_rsc_op")
-			if (!xml_is(entry, "class", "stonith") && is_action(record, starts) &&
-				found_running(record))
-				return true;
+	for (const xmlNode *record = NULL; (record = next_record(state, NULL, record));)
+		if (!xml_is(record->parent, "class", "stonith") && is_action(record, starts) &&
+			found_running(record))
+			return true;
 	return false;
 }

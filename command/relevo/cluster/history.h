@@ -8,6 +8,12 @@
 
 #include "cli/common.h"
 
+/* True if the id is that of the resource or of one of its clone instances. */
+bool history_is_instance(const char *id, const char *resource);
+
+/* True if the operation of a record or of a planned action is start, promote or migrate_from. */
+bool history_is_start(const xmlNode *action);
+
 /* The <node_state> of a node, or NULL. */
 const xmlNode *history_node(const xmlNode *cib, const char *node);
 

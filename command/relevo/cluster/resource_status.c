@@ -3,6 +3,7 @@
 #include "cluster/resource_status.h"
 
 #include "cli/common.h"
+#include "cluster/history.h"
 
 static int node_number(const xmlNode *status, const char *name)
 {
@@ -123,12 +124,10 @@ struct resource_places status_places(const xmlNode *status, const xmlNode *eleme
 struct resource_places status_part_places(
 	const xmlNode *status, const xmlNode *element, const char *primitive)
 {
-	size_t length = strlen(primitive);
-	const char *id = xml_get(element, "id");
 	struct resource_places places = { 0 };
 
 	if (xml_named(element, "resource"))
-		return strncmp(id, primitive, length) == 0 && (!id[length] || id[length] == ':')
+		return history_is_instance(xml_get(element, "id"), primitive)
 			       ? leaf_places(status, element)
 			       : places;
 	xml_each (child, element, NULL) {
