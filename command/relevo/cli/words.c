@@ -26,12 +26,12 @@ bool words_contain(const struct words *list, const char *word)
 	return false;
 }
 
-struct words *words_split(const char *text)
+struct words *words_split_at(const char *text, const char *separators)
 {
 	struct words *list = arena_alloc(sizeof(*list));
 
-	while (*(text += strspn(text, " "))) {
-		int length = (int)strcspn(text, " ");
+	while (*(text += strspn(text, separators))) {
+		int length = (int)strcspn(text, separators);
 
 		words_add(list, arena_printf("%.*s", length, text));
 		text += length;
@@ -39,13 +39,14 @@ struct words *words_split(const char *text)
 	return list;
 }
 
+struct words *words_split(const char *text)
+{
+	return words_split_at(text, " ");
+}
+
 struct words *words_split_list(const char *text)
 {
-	char *copy = (char *)arena_printf("%s", text);
-
-	for (char *comma = strchr(copy, ','); comma; comma = strchr(comma, ','))
-		*comma = ' ';
-	return words_split(copy);
+	return words_split_at(text, ", ");
 }
 
 /* The sum of each word's FNV-1a. */

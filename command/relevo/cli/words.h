@@ -35,4 +35,7 @@ struct words *words_split(const char *text);
 /* The same for a list such as "a,b" or "a, b". */
 struct words *words_split_list(const char *text);
 
+/* The same at any of these characters. */
+struct words *words_split_at(const char *text, const char *separators);
+
 #endif

@@ -3,6 +3,7 @@
 #include "cluster/allow_list.h"
 
 #include "cli/common.h"
+#include "cli/xml_edit.h"
 #include "cluster/constraints.h"
 
 const xmlNode *allow_list_find(const xmlNode *resource)
@@ -51,11 +52,9 @@ static bool is_forbidden_without_list(const xmlNode *vm, const char *host)
 {
 	xmlDoc *copy = xmlCopyDoc(vm->doc, 1);
 	const xmlNode *twin = cib_find_primitive(xmlDocGetRootElement(copy), xml_get(vm, "id"));
-	xmlNode *list = (xmlNode *)allow_list_find(twin);
 	bool is_forbidden;
 
-	xmlUnlinkNode(list);
-	xmlFreeNode(list);
+	xml_remove((xmlNode *)allow_list_find(twin));
 	is_forbidden = constraints_forbid(twin, host);
 	xmlFreeDoc(copy);
 	return is_forbidden;

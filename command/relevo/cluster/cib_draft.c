@@ -102,21 +102,6 @@ xmlNode *draft_add_ban(xmlNode *cib, const char *id, const char *resource, const
 	return location;
 }
 
-void draft_merge(xmlNode *target, const xmlNode *update)
-{
-	for (const xmlAttr *attribute = update->properties; attribute; attribute = attribute->next)
-		xml_set(target, (const char *)attribute->name,
-			xml_get(update, (const char *)attribute->name));
-	xml_each (child, update, NULL) {
-		const char *name = (const char *)child->name;
-		xmlNode *twin = xml_child(target, name);
-
-		while (twin && strcmp(xml_get(twin, "id"), xml_get(child, "id")) != 0)
-			twin = xml_next(twin, name);
-		draft_merge(twin ? twin : xml_add(target, name, NULL), child);
-	}
-}
-
 static bool has_same_attributes(const xmlNode *one, const xmlNode *other)
 {
 	return xml_has_attributes_of(one, other) && xml_has_attributes_of(other, one);
@@ -174,10 +159,15 @@ static void replay(xmlNode *target, const xmlNode *old, const xmlNode *new)
 	}
 }
 
+void draft_merge(xmlNode *target, const xmlNode *update)
+{
+	replay(target, NULL, update);
+}
+
 void draft_replay(xmlNode *cib, const xmlNode *old_cib, const xmlNode *new_cib)
 {
-	replay(xml_child(cib, "configuration"), xml_child(old_cib, "configuration"),
-		xml_child(new_cib, "configuration"));
+	replay(xml_child(cib, "configuration"), cib_configuration(old_cib),
+		cib_configuration(new_cib));
 }
 
 /*

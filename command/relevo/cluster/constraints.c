@@ -242,18 +242,9 @@ static long liking(const xmlNode *top, const char *node)
 	return sum;
 }
 
-/* As the cluster spells it. Remote nodes are not among these. */
-static const char *spell_node(const xmlNode *cib, const char *name)
-{
-	cib_each_node (node, cib)
-		if (strcasecmp(xml_get(node, "uname"), name) == 0)
-			return xml_get(node, "uname");
-	return name;
-}
-
 const char *constraints_home(const xmlNode *resource)
 {
-	const xmlNode *top = cib_top(resource);
+	const xmlNode *top = cib_top(resource), *known;
 	const char *home = NULL;
 	bool alone = false;
 	long best = 0;
@@ -274,7 +265,11 @@ const char *constraints_home(const xmlNode *resource)
 			alone = false;
 		}
 	}
-	return alone ? spell_node(xmlDocGetRootElement(top->doc), home) : NULL;
+	if (!alone)
+		return NULL;
+	/* As the cluster spells it. Remote nodes are not among these. */
+	known = cib_node_by_name(xmlDocGetRootElement(top->doc), home);
+	return known ? xml_get(known, "uname") : home;
 }
 
 long constraints_home_score(const xmlNode *resource)

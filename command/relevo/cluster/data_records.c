@@ -23,6 +23,8 @@ static const char *const result_names[] = {
 	[VERIFY_UNREADABLE] = "unreadable",
 };
 
+static const struct verify_record never_verified = { .result = VERIFY_NEVER, .host = "" };
+
 const char *verify_result_name(enum verify_result result)
 {
 	return result_names[result];
@@ -60,22 +62,20 @@ struct verify_record verify_record_read(const xmlNode *primitive)
 		record.host = end + strspn(end, " ");
 		return record;
 	}
-	return (struct verify_record){ .result = VERIFY_NEVER, .host = "" };
+	return never_verified;
 }
 
 struct verify_record verify_record_of_resource(const xmlNode *cib, const char *resource)
 {
-	cib_each_primitive (primitive, cib)
-		if (cib_kind(primitive) == KIND_MIRROR &&
-			strcmp(cib_parameter(primitive, "drbd_resource"), resource) == 0)
-			return verify_record_read(primitive);
-	return (struct verify_record){ .result = VERIFY_NEVER, .host = "" };
+	const xmlNode *primitive = cib_find_mirror(cib, resource);
+
+	return primitive ? verify_record_read(primitive) : never_verified;
 }
 
 struct verify_record verify_record_of_service(
 	const struct cluster_state *cluster, const struct cluster_service *service)
 {
-	struct verify_record all = { .result = VERIFY_NEVER, .host = "" };
+	struct verify_record all = never_verified;
 	bool is_complete = true;
 
 	for (int i = 0; i < service->mirrors; i++) {
@@ -86,9 +86,7 @@ struct verify_record verify_record_of_service(
 		if (one.result > all.result || (one.result == all.result && one.time < all.time))
 			all = one;
 	}
-	if (all.result == VERIFY_EQUAL && !is_complete)
-		return (struct verify_record){ .result = VERIFY_NEVER, .host = "" };
-	return all;
+	return all.result == VERIFY_EQUAL && !is_complete ? never_verified : all;
 }
 
 long long backup_record_read(const xmlNode *resource)

@@ -33,13 +33,9 @@ const char *private_attributes_query(
 const char *private_attributes_find(
 	const char *text, const char *prefix, const char *id, const char *node)
 {
-	char start[1024];
-	const char *found;
+	const char *start = arena_printf("name=\"%s%s\" host=\"%s\" value=\"", prefix, id, node);
+	const char *found = text ? strstr(text, start) : NULL;
 
-	if (!text)
-		return NULL;
-	snprintf(start, sizeof(start), "name=\"%s%s\" host=\"%s\" value=\"", prefix, id, node);
-	found = strstr(text, start);
 	return found ? found + strlen(start) : NULL;
 }
 

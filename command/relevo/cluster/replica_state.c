@@ -342,11 +342,6 @@ int last_good_replica_undisputed(const struct cluster_state *cluster, int mirror
 
 struct words replica_list_mirrors(const xmlNode *primitive)
 {
-	char *list =
-		(char *)arena_printf("%s", primitive ? cib_parameter(primitive, "mirrors") : "");
-
-	/* The agent also accepts these between the names. */
-	for (char *at = list; (at = strpbrk(at, "\t\n"));)
-		*at = ' ';
-	return *words_split(list);
+	/* The agent also accepts tabs and newlines between the names. */
+	return *words_split_at(primitive ? cib_parameter(primitive, "mirrors") : "", " \t\n");
 }

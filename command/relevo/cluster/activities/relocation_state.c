@@ -19,20 +19,13 @@ static const struct relocation_marker blank_marker = {
 	.name = "", .detail = "", .node = "", .host = "", .process = "", .migrations = ""
 };
 
-static time_t read_time(const xmlNode *element, const char *attribute)
-{
-	struct tm tm = { 0 };
-
-	return strptime(xml_get(element, attribute), "%Y-%m-%dT%H:%M:%SZ", &tm) ? timegm(&tm) : 0;
-}
-
 /* The latest end in the timed elements at or below this one. `is_timed`: it is within one. */
 static time_t find_end(const xmlNode *element, bool is_timed)
 {
 	time_t latest, found;
 
 	is_timed |= strncmp(xml_get(element, "id"), TIMED_PREFIX, strlen(TIMED_PREFIX)) == 0;
-	latest = is_timed ? read_time(element, "end") : 0;
+	latest = is_timed ? pacemaker_time(xml_get(element, "end")) : 0;
 	xml_each (child, element, NULL) {
 		found = find_end(child, is_timed);
 		latest = found > latest ? found : latest;
@@ -43,9 +36,7 @@ static time_t find_end(const xmlNode *element, bool is_timed)
 /* When the last standby attribute ends or has ended, or 0 if there is none. */
 static time_t find_standby_end(const xmlDoc *cib)
 {
-	const xmlNode *configuration = xml_child(xmlDocGetRootElement(cib), "configuration");
-
-	return find_end(xml_child(configuration, "nodes"), false);
+	return find_end(xml_child(cib_configuration(xmlDocGetRootElement(cib)), "nodes"), false);
 }
 
 time_t timed_constraints_expiry(const xmlDoc *cib)
@@ -68,31 +59,23 @@ bool timed_constraints_next_home(const xmlDoc *cib, struct timed_home *home)
 	return home->element != NULL;
 }
 
-/* When the last ban or standby ends, or 0 if there is none. */
-static time_t find_away_end(const xmlDoc *cib)
-{
-	time_t latest = find_standby_end(cib);
-
-	for (const xmlNode *ban = NULL; (ban = next_location(cib, TIMED_PREFIX "away-", ban));)
-		if (find_end(ban, true) > latest)
-			latest = find_end(ban, true);
-	return latest;
-}
-
 bool timed_constraints_keep_away(const xmlDoc *cib, time_t now)
 {
-	return find_away_end(cib) > now;
+	for (const xmlNode *ban = NULL; (ban = next_location(cib, TIMED_PREFIX "away-", ban));)
+		if (find_end(ban, true) > now)
+			return true;
+	return find_standby_end(cib) > now;
 }
 
 /* True if there is a ban, a standby in effect or a failback in the future, as only in a drill. */
 static bool is_drill(const xmlDoc *cib, time_t now)
 {
 	for (struct timed_home home = { 0 }; timed_constraints_next_home(cib, &home);)
-		if (read_time(xml_child(xml_child(home.element, "rule"), "date_expression"),
-			    "start") > now)
+		if (pacemaker_time(
+			    xml_get(xml_child(xml_child(home.element, "rule"), "date_expression"),
+				    "start")) > now)
 			return true;
-	return timed_constraints_keep_away(cib, now) ||
-	       next_location(cib, TIMED_PREFIX "away-", NULL);
+	return find_standby_end(cib) > now || next_location(cib, TIMED_PREFIX "away-", NULL);
 }
 
 bool timed_constraints_have_standby(const xmlDoc *cib)

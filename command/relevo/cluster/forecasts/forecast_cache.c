@@ -43,14 +43,12 @@ static void hash_text(struct sha256_ctx *hash, const char *text)
 /* Another version of the program may give another result. */
 static void hash_program(struct sha256_ctx *hash, const char *name)
 {
-	char path[PATH_MAX] = "", version[64] = "";
+	char path[PATH_MAX] = "";
 	struct stat status;
 
 	if (program_find(name, path) == 0 && stat(path, &status) == 0)
-		snprintf(version, sizeof(version), "%lld %lld.%ld", (long long)status.st_size,
-			(long long)status.st_mtim.tv_sec, status.st_mtim.tv_nsec);
-	hash_text(hash, path);
-	hash_text(hash, version);
+		hash_text(hash, arena_printf("%s %lld %lld.%ld", path, (long long)status.st_size,
+					(long long)status.st_mtim.tv_sec, status.st_mtim.tv_nsec));
 }
 
 static void find_references(struct reading *reading, const xmlNode *element)
