@@ -149,11 +149,14 @@ static bool read_failure(const struct cluster_state *cluster,
 	node_set lost = node_set_of(cluster_node_number(cluster, simulation->host));
 	const char *text = simulation->graph_text;
 	xmlDoc *graph = text ? xml_read_bare(text, strlen(text)) : NULL;
-	const node_set *places =
-		graph ? forecast_places(cluster, xmlDocGetRootElement(graph), lost) : NULL;
+	const node_set *places;
 
-	xmlFreeDoc(graph);
-	for (int i = 0; places && i < cluster->services; i++) {
+	if (!graph)
+		return false;
+	xml_freeze(graph);
+	places = forecast_places(cluster, xmlDocGetRootElement(graph), lost);
+	xml_free_frozen(graph);
+	for (int i = 0; i < cluster->services; i++) {
 		const struct cluster_service *vm = &cluster->service[i];
 		node_set targets;
 		long long missing;
@@ -172,7 +175,7 @@ static bool read_failure(const struct cluster_state *cluster,
 						.is_displaced = !node_set_overlaps(vm->on, lost),
 					});
 	}
-	return places != NULL;
+	return true;
 }
 
 static bool try_failures(const struct cluster_state *cluster, const char *hosts,

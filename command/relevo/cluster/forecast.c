@@ -6,7 +6,7 @@
  */
 #include "cluster/forecast.h"
 
-#include "base/key_table.h"
+#include "base/xml_index.h"
 #include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "cluster/allow_list.h"
@@ -28,17 +28,16 @@
  * as its inputs the actions that must complete first.
  */
 struct action {
-	const xmlNode *synapse, *xml;
-	long duration; /* ms; -1: not known */
-	long end;      /* ms since the start; -1: not computed yet, -2: being computed */
+	const xmlNode *synapse;
+	long end; /* ms since the start; -1: not computed yet, -2: being computed */
 };
 
 struct graph {
-	long count; /* one more than the highest id */
+	const xmlNode *xml, *cib; /* the CIB has the durations */
+	long count;               /* one more than the highest id */
 	struct action *actions;
-	struct key_table *by_resource; /* the ids of resource actions */
-	node_set *places;              /* of each service afterwards */
-	node_set fenced;               /* the nodes that would be fenced */
+	node_set *places; /* of each service afterwards */
+	node_set fenced;  /* the nodes that would be fenced */
 };
 
 static const xmlNode *action_of(const xmlNode *synapse)
@@ -69,41 +68,28 @@ static long find_duration(const xmlNode *action, const xmlNode *cib)
 }
 
 /* An action of a clone instance, NAME:N, is also found by NAME. */
-static void index_actions(struct graph *graph)
+static void add_resource_names(struct xml_keys *keys, const xmlNode *synapse)
 {
-	graph->by_resource = key_table_new((int)graph->count);
-	for (int id = 0; id < graph->count; id++) {
-		const char *name = resource_of(graph->actions[id].xml);
-
-		if (!xml_named(graph->actions[id].xml, "rsc_op"))
-			continue;
-		for (const char *end = strchr(name, ':'); end; end = strchr(end + 1, ':'))
-			key_table_add_prefix(graph->by_resource, name, (size_t)(end - name), id);
-		key_table_add(graph->by_resource, name, id);
-	}
+	xml_keys_add_prefixes(keys, resource_of(action_of(synapse)), ':');
 }
 
-/* Reads a <transition_graph>; durations are those in the CIB. The caller frees `by_resource`. */
+static const struct xml_index by_resource = { .child_name = "synapse",
+	.add_keys = add_resource_names };
+
+/* Reads a <transition_graph>; durations are those in the CIB. */
 static struct graph *graph_read(const xmlNode *graph, const xmlNode *cib)
 {
 	struct graph *ret = arena_alloc(sizeof(*ret));
 
+	*ret = (struct graph){ .xml = graph, .cib = cib };
 	xml_each (one, graph, "synapse")
 		if (id_of(action_of(one)) >= ret->count)
 			ret->count = id_of(action_of(one)) + 1;
 	ret->actions = arena_alloc((size_t)ret->count * sizeof(*ret->actions));
-	xml_each (one, graph, "synapse") {
-		const xmlNode *action = action_of(one);
-
-		if (id_of(action) >= 0)
-			ret->actions[id_of(action)] = (struct action){
-				.synapse = one,
-				.xml = action,
-				.duration = find_duration(action, cib),
-				.end = -1,
-			};
-	}
-	index_actions(ret);
+	xml_each (one, graph, "synapse")
+		if (id_of(action_of(one)) >= 0)
+			ret->actions[id_of(action_of(one))] =
+				(struct action){ .synapse = one, .end = -1 };
 	return ret;
 }
 
@@ -158,8 +144,8 @@ static node_set graph_fenced(const struct graph *graph, const struct cluster_sta
 	static const char *const fencing[] = { "stonith", NULL };
 	node_set fenced = { 0 };
 
-	for (long id = 0; id < graph->count; id++)
-		fenced = node_set_or(fenced, node_of(graph->actions[id].xml, cluster, fencing));
+	xml_each (synapse, graph->xml, "synapse")
+		fenced = node_set_or(fenced, node_of(action_of(synapse), cluster, fencing));
 	return fenced;
 }
 
@@ -176,8 +162,8 @@ static node_set graph_final_nodes(const struct graph *graph, const struct cluste
 	static const char *const demote[] = { "demote", "stop", NULL };
 	node_set begun = { 0 }, ended = graph->fenced;
 
-	key_table_each (id, graph->by_resource, primitive, graph->count) {
-		const xmlNode *action = graph->actions[id].xml;
+	xml_each_candidate (synapse, &by_resource, graph->xml, primitive) {
+		const xmlNode *action = action_of(synapse);
 
 		if (!xml_named(action, "rsc_op") ||
 			!history_is_instance(resource_of(action), primitive))
@@ -196,7 +182,7 @@ static node_set graph_final_nodes(const struct graph *graph, const struct cluste
 static long find_end(struct graph *graph, long id)
 {
 	struct action *action = id >= 0 && id < graph->count ? &graph->actions[id] : NULL;
-	long begin = 0;
+	long begin = 0, duration;
 
 	if (!action || !action->synapse || action->end == -2)
 		return 0;
@@ -209,7 +195,8 @@ static long find_end(struct graph *graph, long id)
 		if (end > begin)
 			begin = end;
 	}
-	action->end = begin + (action->duration > 0 ? action->duration : 0);
+	duration = find_duration(action_of(action->synapse), graph->cib);
+	action->end = begin + (duration > 0 ? duration : 0);
 	return action->end;
 }
 
@@ -222,17 +209,17 @@ static long find_start_duration(const struct cluster_service *service, struct gr
 	long last = 0;
 
 	cib_each_part (part, service->resource)
-		key_table_each (id, graph->by_resource, xml_get(part, "id"), graph->count) {
-			const xmlNode *action = graph->actions[id].xml;
+		xml_each_candidate (synapse, &by_resource, graph->xml, xml_get(part, "id")) {
+			const xmlNode *action = action_of(synapse);
 
 			if (!xml_named(action, "rsc_op") ||
 				!xml_is(part, "id", resource_of(action)) ||
 				!history_is_start(action))
 				continue;
-			if (graph->actions[id].duration < 0)
+			if (find_duration(action, graph->cib) < 0)
 				return -1;
-			if (find_end(graph, id) > last)
-				last = find_end(graph, id);
+			if (find_end(graph, id_of(action)) > last)
+				last = find_end(graph, id_of(action));
 		}
 	return last;
 }
@@ -401,11 +388,7 @@ static node_set *find_places(
 
 node_set *forecast_places(const struct cluster_state *cluster, const xmlNode *graph, node_set lost)
 {
-	struct graph *actions = graph_read(graph, cluster->cib);
-	node_set *places = find_places(cluster, actions, lost);
-
-	key_table_free(actions->by_resource);
-	return places;
+	return find_places(cluster, &(struct graph){ .xml = graph }, lost);
 }
 
 static bool find_host_fault(const struct cluster_state *cluster,
@@ -614,6 +597,4 @@ void forecast_make(const struct cluster_state *cluster, struct forecast_site *si
 	}
 	for (int i = 0; i < cluster->services; i++)
 		forecast_service(cluster, site, &cluster->service[i], graph, &site->result[i]);
-	if (graph)
-		key_table_free(graph->by_resource);
 }
