@@ -62,12 +62,3 @@ void find_overdue_backups(struct finder *finder, long long now)
 			report_backup(finder, primitive, age);
 	}
 }
-
-int count_overdue_backups(const struct cluster_state *cluster, long long now)
-{
-	int count = 0;
-
-	cib_each_primitive (primitive, cluster->cib)
-		count += backup_age_check(cluster, primitive, now) > BACKUP_AGE_RECENT;
-	return count;
-}

@@ -7,7 +7,4 @@
 
 void find_overdue_backups(struct finder *finder, long long now);
 
-/* The number of those problems. */
-int count_overdue_backups(const struct cluster_state *cluster, long long now);
-
 #endif

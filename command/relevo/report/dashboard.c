@@ -219,15 +219,11 @@ static void add_command(struct words *commands, const char *command)
 	words_add(commands, command);
 }
 
-static void collect_problem(void *data, const struct problem *problem)
+static void collect_problem(struct list *list, const struct problem *problem)
 {
 	/* A command is a line of its own, whatever is in its names. */
 	const char *command = plain_text(problem->command);
-	struct problem_group group = { .text = arena_printf("%s", problem->text),
-		.advice = arena_printf("%s", problem->advice),
-		.names = arena_printf("%s", problem->about),
-		.count = 1 };
-	struct list *list = data;
+	struct problem_group group = { problem->text, problem->advice, problem->about, .count = 1 };
 
 	for (int i = 0; i < list->count; i++) {
 		struct problem_group *one = &list->problem_group[i];
@@ -285,21 +281,24 @@ static int print_problem(const struct list *list, int first, FILE *to)
 	return i;
 }
 
-static void print_problems(const struct list *list, FILE *to)
+static void print_problems(const struct problems *problems, FILE *to)
 {
+	struct list list = { 0 };
 	int i = 0;
 
-	if (!list->count)
+	if (!problems->count)
 		return;
+	for (int j = 0; j < problems->count; j++)
+		collect_problem(&list, &problems->each[j]);
 	html_printf(to, "<section class=\"problems\">\n<h2>What to do</h2>\n<ol>\n");
-	while (i < list->count && i < PROBLEMS_SHOWN)
-		i = print_problem(list, i, to);
+	while (i < list.count && i < PROBLEMS_SHOWN)
+		i = print_problem(&list, i, to);
 	html_printf(to, "</ol>\n");
-	if (i < list->count) {
+	if (i < list.count) {
 		html_printf(to, "<details id=\"more\"><summary>%d more</summary>\n<ul>\n",
-			list->count - i);
-		while (i < list->count)
-			i = print_problem(list, i, to);
+			list.count - i);
+		while (i < list.count)
+			i = print_problem(&list, i, to);
 		html_printf(to, "</ul>\n</details>\n");
 	}
 	html_printf(to, "</section>\n");
@@ -308,19 +307,18 @@ static void print_problems(const struct list *list, FILE *to)
 int dashboard_print(
 	const struct cluster_query *query, const json_t *outage_log, long long now, FILE *to)
 {
-	struct list list = { 0 };
-	int count = problems_find(query, collect_problem, &list);
+	struct problems problems = problems_find(query);
 	enum mood mood;
-	const char *verdict = summarize_health(query, count, &mood);
+	const char *verdict = summarize_health(query, problems.count, &mood);
 
 	print_head(mood, verdict, now, to);
 	html_printf(to, "</header>\n<main>\n");
-	print_problems(&list, to);
+	print_problems(&problems, to);
 	dashboard_print_sites(query, now, to);
 	dashboard_print_history(&query->cluster, outage_log, now, to);
 	html_printf(to, "</main>\n");
 	print_end(to);
-	return count;
+	return problems.count;
 }
 
 #define NOTHING "<main></main>"

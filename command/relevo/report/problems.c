@@ -349,9 +349,21 @@ static void find_in_forecasts(struct finder *finder)
 		find_in_forecast(finder, &finder->query->host[i]);
 }
 
-int problems_find(const struct cluster_query *query, problem_taker *take, void *data)
+static void keep_problem(void *data, const struct problem *problem)
 {
-	struct finder finder = { .query = query, .take = take, .data = data };
+	struct problems *all = data;
+	struct problem copy = *problem;
+
+	copy.about = arena_printf("%s", problem->about);
+	copy.text = arena_printf("%s", problem->text);
+	copy.advice = arena_printf("%s", problem->advice);
+	arena_append(all->each, all->count, copy);
+}
+
+struct problems problems_find(const struct cluster_query *query)
+{
+	struct problems all = { 0 };
+	struct finder finder = { .query = query, .take = keep_problem, .data = &all };
 
 	find_cluster_problems(&finder);
 	find_unfinished_shutdown(&finder);
@@ -371,16 +383,10 @@ int problems_find(const struct cluster_query *query, problem_taker *take, void *
 	if (query->cluster.quorate)
 		find_in_forecasts(&finder);
 	find_overdue_backups(&finder, time(NULL));
-	return finder.count;
+	return all;
 }
 
-static void ignore_problem(void *data, const struct problem *problem)
+const char *problem_sentence(const struct problem *problem)
 {
-	(void)data;
-	(void)problem;
-}
-
-int problems_count(const struct cluster_query *query)
-{
-	return problems_find(query, ignore_problem, NULL);
+	return arena_printf("%s%s%s", problem->about, *problem->about ? ": " : "", problem->text);
 }

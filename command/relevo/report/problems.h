@@ -6,9 +6,15 @@
 #include "cluster/cluster_query.h"
 #include "health/problem.h"
 
-/* Calls `take` for each problem. Returns their number. */
-int problems_find(const struct cluster_query *query, problem_taker *take, void *data);
+struct problems {
+	struct problem *each;
+	int count;
+};
 
-int problems_count(const struct cluster_query *query);
+/* The result is in the arena, and points into the query. */
+struct problems problems_find(const struct cluster_query *query);
+
+/* "ABOUT: TEXT", or only the text of a problem of the whole cluster. */
+const char *problem_sentence(const struct problem *problem);
 
 #endif

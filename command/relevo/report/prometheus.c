@@ -340,7 +340,7 @@ static void sample_cluster(const struct view *view)
 	sample(view, CLUSTER_UP, LABELS(), 1);
 	sample(view, CLUSTER_QUORATE, LABELS(), cluster->quorate);
 	sample(view, CLUSTER_FENCES, LABELS(), cluster->fencing);
-	sample(view, CLUSTER_PROBLEMS, LABELS(), problems_count(query));
+	sample(view, CLUSTER_PROBLEMS, LABELS(), problems_find(query).count);
 	for (int i = 0; i < cluster->nodes; i++) {
 		sample_node(view, i);
 		sample_forecast(view, cluster_query_forecast(query, i, FAILURE_HOST), FAILURE_HOST,

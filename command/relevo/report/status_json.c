@@ -220,36 +220,40 @@ static json_t *services_json(
 	return services;
 }
 
-void status_add_problem_json(void *data, const struct problem *problem)
+static json_t *problems_json(const struct problems *problems)
 {
-	json_array_append_new(data,
-		json_pack("{s:s, s:s, s:s, s:s}", "about", problem->about, "text", problem->text,
-			"advice", problem->advice, "command", problem->command));
+	json_t *list = json_array();
+
+	for (int i = 0; i < problems->count; i++) {
+		const struct problem *one = &problems->each[i];
+
+		json_array_append_new(
+			list, json_pack("{s:s, s:s, s:s, s:s}", "about", one->about, "text",
+				      one->text, "advice", one->advice, "command", one->command));
+	}
+	return list;
 }
 
-json_t *status_json(const struct cluster_query *query, const json_t *outage_log, long long now)
+json_t *status_json(const struct cluster_query *query, const struct problems *problems,
+	const json_t *outage_log, long long now)
 {
-	json_t *all = json_pack("{s:I, s:b, s:b, s:o, s:o, s:o, s:o}", "time", (json_int_t)now,
-		"quorate", query->cluster.quorate, "fencing", query->cluster.fencing,
-		"outages_counted_since", number(outage_log_began(outage_log), outage_log != NULL),
-		"nodes", nodes_json(query), "services", services_json(query, outage_log, now),
-		"problems", json_array());
-
-	json_object_set_new(all, "balancers", balanced_json(query));
-	json_object_set_new(all, "operations", operations_json(query));
-	json_object_set_new(all, "relocations", status_relocations_json(&query->cluster, now));
-	return all;
+	return json_pack("{s:I, s:b, s:b, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "time",
+		(json_int_t)now, "quorate", query->cluster.quorate, "fencing",
+		query->cluster.fencing, "outages_counted_since",
+		number(outage_log_began(outage_log), outage_log != NULL), "nodes",
+		nodes_json(query), "services", services_json(query, outage_log, now), "problems",
+		problems_json(problems), "balancers", balanced_json(query), "operations",
+		operations_json(query), "relocations",
+		status_relocations_json(&query->cluster, now));
 }
 
 int status_print_json(
 	const struct cluster_query *query, const json_t *outage_log, long long now, FILE *to)
 {
-	json_t *all = status_json(query, outage_log, now);
-	int count = problems_find(query, status_add_problem_json, json_object_get(all, "problems"));
+	struct problems problems = problems_find(query);
+	json_auto_t *all = status_json(query, &problems, outage_log, now);
+	int r = json_dumpf(all, to, JSON_COMPACT);
 
-	if (!all || json_dumpf(all, to, JSON_COMPACT) < 0)
-		count = -ENOMEM;
 	fputc('\n', to);
-	json_decref(all);
-	return count;
+	return r < 0 ? -ENOMEM : problems.count;
 }

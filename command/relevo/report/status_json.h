@@ -6,13 +6,13 @@
 #include <jansson.h>
 #include <stdio.h>
 
-#include "health/problem.h"
+#include "report/problems.h"
 
 json_t *status_names_json(const struct cluster_state *cluster, node_set set);
 
-/* The query's result, with an empty array "problems", to which the next function adds one. */
-json_t *status_json(const struct cluster_query *query, const json_t *outage_log, long long now);
-problem_taker status_add_problem_json;
+/* The query's result with these problems, for json_decref(). */
+json_t *status_json(const struct cluster_query *query, const struct problems *problems,
+	const json_t *outage_log, long long now);
 
 /*
  * Prints the query's result as one line of JSON. `outage_log` may be NULL. Returns the number of

@@ -31,9 +31,7 @@ struct selection {
 	bool *is_shown;     /* for each service */
 	bool *is_concerned; /* the same, with the DRBD resources below them */
 	node_set hosts;     /* on which they run */
-	problem_taker *take;
-	void *data;
-	int problems;
+	struct problems problems;
 };
 
 static bool select_service(struct selection *selection, const char *id)
@@ -74,22 +72,18 @@ static bool is_unprepared(const xmlNode *vm, const char *host)
 	return false;
 }
 
-/* Passes on the problems of the service, of its hosts, and of the whole cluster. */
-static void filter_problem(void *data, const struct problem *problem)
+/* True for a problem of the service, of its hosts, or of the whole cluster. */
+static bool is_relevant(const struct selection *selection, const struct problem *problem)
 {
-	struct selection *selection = data;
 	const struct cluster_state *cluster = selection->cluster;
 	const char *resource = problem->resource ?: problem->about;
 	int number = cluster_service_of(cluster, resource);
 	int mirror = cluster_mirror_number(cluster, resource);
 
-	if (*problem->about && strcmp(problem->about, selection->name) != 0 &&
-		!(number >= 0 && selection->is_concerned[number]) &&
-		!(mirror >= 0 && selection->is_concerned[cluster->mirror[mirror].service]) &&
-		(problem->resource || !node_set_overlaps(problem->nodes, selection->hosts)))
-		return;
-	selection->take(selection->data, problem);
-	selection->problems++;
+	return !*problem->about || strcmp(problem->about, selection->name) == 0 ||
+	       (number >= 0 && selection->is_concerned[number]) ||
+	       (mirror >= 0 && selection->is_concerned[cluster->mirror[mirror].service]) ||
+	       (!problem->resource && node_set_overlaps(problem->nodes, selection->hosts));
 }
 
 static json_t *text_or_null(const char *text)
@@ -236,8 +230,6 @@ static void print_details(const struct cluster_query *query, int number, long lo
 
 static void print_text(const struct cluster_query *query, struct selection *selection, FILE *to)
 {
-	struct problem_printer printer = { .to = to };
-
 	for (int i = 0; i < query->cluster.services; i++)
 		if (selection->is_shown[i])
 			print_details(query, i, time(NULL), to);
@@ -245,17 +237,14 @@ static void print_text(const struct cluster_query *query, struct selection *sele
 		if (strcmp(one.name, selection->name) == 0)
 			print_field("backends up", balanced_format_count(&one), to);
 	fputc('\n', to);
-	selection->take = problem_printer_add;
-	selection->data = &printer;
-	problems_find(query, filter_problem, selection);
-	problem_printer_finish(&printer);
+	status_print_problems(&selection->problems, to);
 }
 
 /* The object of `relevo status --json`, with only these services and their problems. */
 static void print_json(const struct cluster_query *query, struct selection *selection,
 	const json_t *outage_log, FILE *to)
 {
-	json_t *all = status_json(query, outage_log, time(NULL));
+	json_auto_t *all = status_json(query, &selection->problems, outage_log, time(NULL));
 	json_t *services = json_object_get(all, "services");
 
 	for (int i = query->cluster.services - 1; i >= 0; i--)
@@ -264,12 +253,8 @@ static void print_json(const struct cluster_query *query, struct selection *sele
 				read_details(&query->cluster, &query->cluster.service[i]));
 		else
 			json_array_remove(services, (size_t)i);
-	selection->take = status_add_problem_json;
-	selection->data = json_object_get(all, "problems");
-	problems_find(query, filter_problem, selection);
 	json_dumpf(all, to, JSON_COMPACT);
 	fputc('\n', to);
-	json_decref(all);
 }
 
 enum exit_code status_print_service(const struct cluster_query *query, const char *name,
@@ -280,15 +265,21 @@ enum exit_code status_print_service(const struct cluster_query *query, const cha
 		.name = name,
 		.is_shown = arena_alloc(size),
 		.is_concerned = arena_alloc(size) };
+	struct problems all;
 
 	if (vm_lookup_check_unique(query->cluster.cib, name) != EXIT_OK)
 		return EXIT_REFUSED;
 	if (!select_by_name(&selection))
 		return cli_error(0, "relevo status lists them",
 			"the cluster has no VM or service '%s'", name);
+	all = problems_find(query);
+	for (int i = 0; i < all.count; i++)
+		if (is_relevant(&selection, &all.each[i]))
+			arena_append(
+				selection.problems.each, selection.problems.count, all.each[i]);
 	if (as_json)
 		print_json(query, &selection, outage_log, to);
 	else
 		print_text(query, &selection, to);
-	return selection.problems ? EXIT_PROBLEM : EXIT_OK;
+	return selection.problems.count ? EXIT_PROBLEM : EXIT_OK;
 }

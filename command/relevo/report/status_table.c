@@ -202,33 +202,26 @@ static void show_data_records(const struct cluster_state *cluster, long long now
 	print_table(&table, to);
 }
 
-static void print_remedy(struct problem_printer *printer)
+void status_print_problems(const struct problems *problems, FILE *to)
 {
-	if (printer->advice && *printer->advice)
-		cli_print_line(printer->to, "  %s", printer->advice);
-	for (int i = 0; i < printer->commands.count; i++)
-		cli_print_line(printer->to, "    %s", printer->commands.word[i]);
-	printer->commands = (struct words){ 0 };
-}
+	struct words commands = { 0 };
 
-void problem_printer_add(void *data, const struct problem *problem)
-{
-	struct problem_printer *printer = data;
+	if (!problems->count)
+		fputs("No problems.\n", to);
+	for (int i = 0; i < problems->count; i++) {
+		const struct problem *one = &problems->each[i];
 
-	if (printer->advice && strcmp(printer->advice, problem->advice) != 0)
-		print_remedy(printer);
-	fprintf(printer->to, "! %s%s%s\n", plain_text(problem->about), *problem->about ? ": " : "",
-		plain_text(problem->text));
-	printer->advice = arena_printf("%s", problem->advice);
-	if (*problem->command)
-		words_add_once(&printer->commands, arena_printf("%s", problem->command));
-}
-
-void problem_printer_finish(struct problem_printer *printer)
-{
-	if (!printer->advice)
-		fputs("No problems.\n", printer->to);
-	print_remedy(printer);
+		fprintf(to, "! %s\n", plain_text(problem_sentence(one)));
+		if (*one->command)
+			words_add_once(&commands, one->command);
+		if (i + 1 < problems->count && strcmp(one->advice, one[1].advice) == 0)
+			continue;
+		if (*one->advice)
+			cli_print_line(to, "  %s", one->advice);
+		for (int j = 0; j < commands.count; j++)
+			cli_print_line(to, "    %s", commands.word[j]);
+		commands = (struct words){ 0 };
+	}
 }
 
 /* With wait_for_all a node that starts alone cannot know whether the other one runs. */
@@ -384,8 +377,7 @@ static void show_connections_note(const struct cluster_state *cluster, FILE *to)
 int status_print_table(
 	const struct cluster_query *query, const json_t *outage_log, long long now, FILE *to)
 {
-	struct problem_printer printer = { .to = to };
-	int count;
+	struct problems problems = problems_find(query);
 
 	show_nodes(&query->cluster, now, to);
 	if (query->cluster.services) {
@@ -398,8 +390,7 @@ int status_print_table(
 	show_balanced(query, to);
 	show_data_records(&query->cluster, now, to);
 	fputc('\n', to);
-	count = problems_find(query, problem_printer_add, &printer);
-	problem_printer_finish(&printer);
+	status_print_problems(&problems, to);
 	show_operations(query, to);
 	show_queue(&query->cluster, to);
 	show_wait_for_all(query, to);
@@ -408,5 +399,5 @@ int status_print_table(
 	show_past_migrations(&query->cluster, now, to);
 	show_failback(&query->cluster, now, to);
 	show_outages(outage_log, now, to);
-	return count;
+	return problems.count;
 }

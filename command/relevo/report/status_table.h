@@ -6,16 +6,10 @@
 #include <jansson.h>
 #include <stdio.h>
 
-#include "health/problem.h"
+#include "report/problems.h"
 
 /* Prints problems. Neighbours with the same advice share it, followed by their commands. */
-struct problem_printer {
-	FILE *to;
-	const char *advice; /* of the last problem; NULL: there was none */
-	struct words commands;
-};
-problem_taker problem_printer_add;
-void problem_printer_finish(struct problem_printer *printer);
+void status_print_problems(const struct problems *problems, FILE *to);
 
 /*
  * Prints a query made at `now`, a time(2), and the outages in `outage_log`, which may be NULL.

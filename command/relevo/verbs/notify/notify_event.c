@@ -117,27 +117,22 @@ bool problem_is_new(const struct health *known, const struct cluster_state *clus
 	return has_new_kind(known, &one);
 }
 
-struct tally {
-	const struct cluster_state *cluster;
-	struct health *health;
-};
-
 /*
  * A failed delivery is left out, or each retry that succeeds would be followed by "resolved". So is
  * a forecast that is not ready, which follows each change in a large pool.
  */
-static void count_problem(void *data, const struct problem *problem)
+static void count_problem(
+	struct health *health, const struct cluster_state *cluster, const struct problem *problem)
 {
-	const struct tally *tally = data;
-	int node = cluster_node_number(tally->cluster, problem->about);
+	int node = cluster_node_number(cluster, problem->about);
 
 	if (problem->code == PROBLEM_FORECAST_PENDING)
 		return;
 	if (problem->code == PROBLEM_NOTIFIER && node >= 0 &&
-		!notifier_of_node(tally->cluster, node).is_stalled)
+		!notifier_of_node(cluster, node).is_stalled)
 		return;
-	tally->health->problems++;
-	add_kind(tally->health, tally->cluster, problem);
+	health->problems++;
+	add_kind(health, cluster, problem);
 }
 
 static bool is_degraded(const struct cluster_state *cluster, int mirror)
@@ -153,8 +148,10 @@ struct health health_read(const struct cluster_query *query)
 {
 	const struct cluster_state *cluster = &query->cluster;
 	struct health health = { .is_partial = query->pending_forecasts > 0 };
+	struct problems problems = problems_find(query);
 
-	problems_find(query, count_problem, &(struct tally){ cluster, &health });
+	for (int i = 0; i < problems.count; i++)
+		count_problem(&health, cluster, &problems.each[i]);
 	for (int i = 0; i < cluster->nodes; i++) {
 		const struct cluster_node *node = &cluster->node[i];
 

@@ -7,7 +7,6 @@
 #include "cli/plain.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
-#include "report/backup_problems.h"
 #include "report/problems.h"
 #include "report/status_format.h"
 #include "verbs/notify/notify_event.h"
@@ -128,9 +127,13 @@ static const char *describe_event(
 	}
 }
 
-static void describe_risk(
-	const struct cluster_state *cluster, const struct health *health, FILE *to)
+static void describe_risk(const struct cluster_state *cluster, const struct health *health,
+	const struct problems *problems, FILE *to)
 {
+	bool lacks_backup = false;
+
+	for (int i = 0; i < problems->count; i++)
+		lacks_backup |= problems->each[i].code == PROBLEM_BACKUP;
 	if (health->has_problems || health->services_down)
 		fputc('\n', to);
 	for (int i = 0; i < cluster->services; i++) {
@@ -149,69 +152,40 @@ static void describe_risk(
 			"At risk: until redundancy is restored, another failure can stop services or lose data.");
 	if (health->diverged)
 		add_line(to, "At risk: the replicas differ, so a VM may read damaged or old data.");
-	else if (count_overdue_backups(cluster, time(NULL)))
+	else if (lacks_backup)
 		add_line(to, "At risk: a VM has no recent backup.");
 	else if (health->has_problems && !health->lacks_redundancy)
 		add_line(to,
 			"At risk: the services named below may not run, or may not survive a failure.");
 }
 
-struct problem_list {
-	FILE *to;
-	int count;
-	const char *advice, *command; /* of the previous problem */
-};
-
 /* Several resources often share a remedy, which is then given once. */
-static void add_problem(void *data, const struct problem *problem)
+static void describe_problems(const struct problems *problems, FILE *to)
 {
-	struct problem_list *list = data;
+	if (problems->count)
+		fputs("\nProblems:\n", to);
+	for (int i = 0; i < problems->count && i < PROBLEMS_SHOWN; i++) {
+		const struct problem *one = &problems->each[i];
 
-	if (list->count++ >= PROBLEMS_SHOWN)
-		return;
-	if (list->count == 1)
-		fputs("\nProblems:\n", list->to);
-	add_line(list->to, "* %s%s%s", problem->about, *problem->about ? ": " : "", problem->text);
-	if (*problem->advice && strcmp(problem->advice, list->advice) != 0)
-		add_line(list->to, "  %s", problem->advice);
-	if (*problem->command && strcmp(problem->command, list->command) != 0)
-		add_line(list->to, "    %s", problem->command);
-	list->advice = arena_printf("%s", problem->advice);
-	list->command = arena_printf("%s", problem->command);
-}
-
-static void describe_problems(const struct cluster_query *query, FILE *to)
-{
-	struct problem_list list = { .to = to, .advice = "", .command = "" };
-
-	problems_find(query, add_problem, &list);
-	if (list.count > PROBLEMS_SHOWN)
-		add_line(to, "* and %d more", list.count - PROBLEMS_SHOWN);
-}
-
-struct news {
-	const struct cluster_state *cluster;
-	const struct health *known;
-	const char *text; /* of the first problem that is new */
-};
-
-static void find_news(void *data, const struct problem *problem)
-{
-	struct news *news = data;
-
-	if (!news->text && problem_is_new(news->known, news->cluster, problem))
-		news->text = arena_printf(
-			"%s%s%s", problem->about, *problem->about ? ": " : "", problem->text);
+		add_line(to, "* %s", problem_sentence(one));
+		if (*one->advice && (i == 0 || strcmp(one->advice, one[-1].advice) != 0))
+			add_line(to, "  %s", one->advice);
+		if (*one->command && (i == 0 || strcmp(one->command, one[-1].command) != 0))
+			add_line(to, "    %s", one->command);
+	}
+	if (problems->count > PROBLEMS_SHOWN)
+		add_line(to, "* and %d more", problems->count - PROBLEMS_SHOWN);
 }
 
 /* The list below the subject may begin with problems that were reported long ago. */
-static const char *add_news(
-	const struct cluster_query *query, const struct notice *last, const char *subject)
+static const char *add_news(const struct cluster_state *cluster, const struct problems *problems,
+	const struct notice *last, const char *subject)
 {
-	struct news news = { .cluster = &query->cluster, .known = &last->health };
-
-	problems_find(query, find_news, &news);
-	return news.text ? arena_printf("%s: %s", subject, news.text) : subject;
+	for (int i = 0; i < problems->count; i++)
+		if (problem_is_new(&last->health, cluster, &problems->each[i]))
+			return arena_printf(
+				"%s: %s", subject, problem_sentence(&problems->each[i]));
+	return subject;
 }
 
 /* A pager may show only the beginning of the subject, so the outage comes first. */
@@ -232,6 +206,7 @@ struct message message_compose(enum event event, const struct cluster_query *que
 {
 	const char *name = query ? cib_property(query->cluster.cib, "cluster-name") : "", *subject;
 	struct health health = query ? health_read(query) : (struct health){ 0 };
+	struct problems problems = query ? problems_find(query) : (struct problems){ 0 };
 	bool is_outage = event != EVENT_TEST && health.services_down > 0;
 	struct arena_text text;
 	FILE *to = arena_text_open(&text);
@@ -247,11 +222,11 @@ struct message message_compose(enum event event, const struct cluster_query *que
 	if (query && is_outage)
 		subject = add_outage(&query->cluster, event, subject);
 	else if (query && (event == EVENT_PROBLEM || event == EVENT_FURTHER_PROBLEM))
-		subject = add_news(query, last, subject);
+		subject = add_news(&query->cluster, &problems, last, subject);
 	if (query && event != EVENT_TEST && event != EVENT_QUORUM_LOST)
-		describe_risk(&query->cluster, &health, to);
-	if (query && event != EVENT_TEST)
-		describe_problems(query, to);
+		describe_risk(&query->cluster, &health, &problems, to);
+	if (event != EVENT_TEST)
+		describe_problems(&problems, to);
 	fputc('\n', to);
 	add_line(to, "Sent by %s. relevo status shows the present state.", self);
 	return (struct message){ .event = event,
