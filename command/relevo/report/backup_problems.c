@@ -3,19 +3,18 @@
  */
 #include "report/backup_problems.h"
 
-#include "base/state.h"
 #include "cli/common.h"
 #include "cli/format.h"
 #include "cluster/data_records.h"
 #include "health/problem.h"
+#include "report/status_format.h"
 
 static void report_backup(struct finder *finder, const xmlNode *primitive, enum backup_age age)
 {
 	const char *id = xml_get(primitive, "id");
-	char when[PROBLEM_TIME_MAX] = "";
+	const char *when = status_time(backup_record_read(primitive));
 	const char *limit = format_age(backup_max_age(primitive));
 
-	problem_time((time_t)backup_record_read(primitive), when);
 	switch (age) {
 	case BACKUP_AGE_EXCEEDED:
 		set_advice(finder,

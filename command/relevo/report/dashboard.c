@@ -11,7 +11,6 @@
 #include <sys/utsname.h>
 
 #include "base/digest.h"
-#include "base/state.h"
 #include "cli/common.h"
 #include "cli/plain.h"
 #include "cluster/cluster_query.h"
@@ -67,7 +66,7 @@ static const struct {
 /* Prints the head and the summary sentence. `now` is the time of the query. */
 static void print_head(enum mood mood, const char *verdict, long long now, FILE *to)
 {
-	char time[PROBLEM_TIME_MAX], zone[16] = "";
+	char zone[16] = "";
 	time_t at = (time_t)now;
 	struct utsname host;
 	struct tm tm;
@@ -90,8 +89,7 @@ static void print_head(enum mood mood, const char *verdict, long long now, FILE 
 	fprintf(to, "<style>%s</style>\n</head>\n<body>\n", style);
 	html_printf(to, "<header class=\"%s\">\n<h1><span>%s</span> %s</h1>\n", moods[mood].name,
 		moods[mood].sign, verdict);
-	fprintf(to, "<p>Seen at <time data-at=\"%lld\">%s %s</time>", now,
-		problem_time((time_t)now, time), zone);
+	fprintf(to, "<p>Seen at <time data-at=\"%lld\">%s %s</time>", now, status_time(now), zone);
 	html_printf(to,
 		" from %s <a href=\"\">Refresh</a></p>\n<p id=\"stale\" role=\"alert\" hidden></p>\n",
 		host.nodename);

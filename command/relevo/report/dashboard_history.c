@@ -8,7 +8,6 @@
 #include <jansson.h>
 
 #include "base/file.h"
-#include "base/state.h"
 #include "cli/common.h"
 #include "cli/quote.h"
 #include "cluster/cluster_state.h"
@@ -142,12 +141,11 @@ static void print_timeline(const struct day *day, long long began, long long now
 static int print_event(const struct day *day, int first, FILE *to)
 {
 	const struct event *one = &day->all[first];
-	char time[PROBLEM_TIME_MAX];
 	double longest = 0;
 	int i = first;
 
 	html_printf(to, "<li class=\"%s\">%s ", kinds[one->kind].name,
-		problem_time((time_t)one->begin, time));
+		status_time((long long)one->begin));
 	for (; i < day->count && day->all[i].kind == one->kind &&
 		day->all[i].begin - one->begin <= GROUPING_INTERVAL;
 		i++) {
@@ -259,7 +257,7 @@ static void print_months(const json_t *outage_log, long long now, FILE *to)
 {
 	struct downtime *all = NULL;
 	int count = read_months(outage_log, now, &all);
-	char month[MONTH_MAX], first[MONTH_MAX], day[PROBLEM_TIME_MAX];
+	char month[MONTH_MAX], first[MONTH_MAX];
 	double most = 1;
 
 	for (int i = 0; i < count; i++)
@@ -272,7 +270,7 @@ static void print_months(const json_t *outage_log, long long now, FILE *to)
 		if (strcmp(month_name((double)now, back, month), first) >= 0)
 			print_month(all, count, back, month, most, to);
 	html_printf(to, "</table>\n<p class=\"advice\">Counted since %s.</p>\n",
-		problem_time((time_t)outage_log_began(outage_log), day));
+		status_time(outage_log_began(outage_log)));
 }
 
 /* The content of a file of the last drill; NULL if it cannot be read. */

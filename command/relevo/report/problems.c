@@ -9,7 +9,6 @@
 #include <jansson.h>
 
 #include "base/key_table.h"
-#include "base/state.h"
 #include "cli/common.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
@@ -28,6 +27,7 @@
 #include "report/power_state.h"
 #include "report/status_activities.h"
 #include "report/status_backends.h"
+#include "report/status_format.h"
 #include "report/status_memory.h"
 
 #define NAMES_SHOWN 6 /* services that are named when several share a problem */
@@ -72,7 +72,6 @@ static void find_last_good_replicas(struct finder *finder, int node)
 static void find_failed_delivery(struct finder *finder, int node)
 {
 	struct notifier notifier = notifier_of_node(&finder->query->cluster, node);
-	char since[PROBLEM_TIME_MAX];
 
 	if (!notifier.failing_since)
 		return;
@@ -80,8 +79,8 @@ static void find_failed_delivery(struct finder *finder, int node)
 		"relevo", "notify", "--test", NULL);
 	report_problem(finder, PROBLEM_NOTIFIER,
 		about_node(finder, finder->query->cluster.node[node].name),
-		"cannot deliver a notification since %s: %s",
-		problem_time((time_t)notifier.failing_since, since), notifier.reason);
+		"cannot deliver a notification since %s: %s", status_time(notifier.failing_since),
+		notifier.reason);
 }
 
 static void find_in_nodes(struct finder *finder)

@@ -4,7 +4,6 @@
 
 #include <jansson.h>
 
-#include "base/state.h"
 #include "cli/common.h"
 #include "cli/format.h"
 #include "cli/plain.h"
@@ -324,7 +323,7 @@ static void show_month(
 /* This month's outages, and the last one's, as far back as they were counted. */
 static void show_outages(const json_t *outage_log, long long now, FILE *to)
 {
-	char month[MONTH_MAX], first[MONTH_MAX], day[PROBLEM_TIME_MAX];
+	char month[MONTH_MAX], first[MONTH_MAX];
 	long long began = outage_log_began(outage_log);
 
 	month_name((double)began, 0, first);
@@ -334,8 +333,7 @@ static void show_outages(const json_t *outage_log, long long now, FILE *to)
 			show_month(outage_log, month, arena_printf("in %s", month), now, to);
 		else if (strcmp(month, first) == 0)
 			show_month(outage_log, month,
-				arena_printf("since %.10s", problem_time((time_t)began, day)), now,
-				to);
+				arena_printf("since %.10s", status_time(began)), now, to);
 	}
 }
 

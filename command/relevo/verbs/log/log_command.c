@@ -16,6 +16,7 @@
 #include "remote/reply.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
+#include "report/status_format.h"
 #include "verbs/log/log_timeline.h"
 #include "verbs/subcommands.h"
 
@@ -238,17 +239,6 @@ static struct log_event *select_events(const struct history *history, struct log
 	return events;
 }
 
-static const char *format_time(long long ms)
-{
-	time_t seconds = (time_t)(ms / 1000);
-	char text[40] = "";
-	struct tm parts;
-
-	if (localtime_r(&seconds, &parts))
-		strftime(text, sizeof(text), "%Y-%m-%d %H:%M:%S", &parts);
-	return arena_printf("%s", text);
-}
-
 static bool is_of_replica(const struct log_event *event)
 {
 	return strncmp(event->kind, "degraded", strlen("degraded")) == 0;
@@ -277,9 +267,9 @@ static const char *group_subjects(struct log_event *first)
 static void print_text(const struct history *history, struct log_event *events)
 {
 	if (!events)
-		printf("No events since %s.\n", format_time(history->since * 1000));
+		printf("No events since %s.\n", status_time(history->since));
 	for (struct log_event *event = events; event; event = event->next) {
-		plain_print(stdout, arena_printf("%s  %s%s %s", format_time(event->ms),
+		plain_print(stdout, arena_printf("%s  %s%s %s", status_time(event->ms / 1000),
 					    is_of_replica(event) ? "DRBD " : "",
 					    group_subjects(event), event->text));
 		putchar('\n');
@@ -337,7 +327,7 @@ static enum exit_code print_history(struct history *history, const char *name)
 		words_add(&history->warnings,
 			arena_printf(
 				"there are too many events, so the older ones, before %s, are left out (the nodes' logs have them)",
-				format_time(history->since * 1000)));
+				status_time(history->since)));
 	/* A service may be called like a node without its domain. */
 	if (node && (cib_knows_node(history->cib, name) || !is_known(history, name)))
 		name = node;

@@ -2,7 +2,6 @@
 /* notify_message: the problems and their remedies are those of `relevo status`. */
 #include "verbs/notify/notify_message.h"
 
-#include "base/state.h"
 #include "cli/common.h"
 #include "cli/plain.h"
 #include "cluster/cluster_query.h"
@@ -41,7 +40,6 @@ __attribute__((format(printf, 2, 3))) static void add_line(FILE *to, const char 
 static const char *describe_failover(
 	const struct cluster_state *cluster, const struct notice *last, FILE *to)
 {
-	char when[PROBLEM_TIME_MAX];
 	const char *names;
 	long long first = 0;
 	node_set fenced = { 0 };
@@ -52,8 +50,7 @@ static const char *describe_failover(
 
 		if (!fencing_is_new(last, node->fenced))
 			continue;
-		add_line(to, "%s was fenced at %s.", node->name,
-			problem_time((time_t)node->fenced, when));
+		add_line(to, "%s was fenced at %s.", node->name, status_time(node->fenced));
 		first = first && first < node->fenced ? first : node->fenced;
 		node_set_add(&fenced, i);
 	}
