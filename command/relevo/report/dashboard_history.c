@@ -182,70 +182,35 @@ static void print_day(
 		html_printf(to, "</ul>\n");
 }
 
-/* A service's seconds in each month, this one first. */
-struct downtime {
-	const char *service;
-	double seconds[MONTHS];
-};
-
-static int read_months(const json_t *outage_log, long long now, struct downtime **ret)
+/* The service with the longest of a month's downtimes, or NULL. Also returns its seconds, or 0. */
+static const char *find_longest(json_t *downtimes, double *ret_seconds)
 {
-	json_t *services = json_object_get(outage_log, "services"), *entry;
-	struct downtime *all = arena_alloc(json_object_size(services) * sizeof(*all));
-	const char *name;
-	int count = 0;
+	const char *name, *found = NULL;
+	json_t *seconds;
 
-	*ret = all;
-	json_object_foreach (services, name, entry) {
-		json_t *months = outage_log_months(outage_log, name, now);
-		char month[MONTH_MAX];
-
-		all[count].service = name;
-		for (int back = 0; back < MONTHS; back++)
-			all[count].seconds[back] = json_number_value(
-				json_object_get(months, month_name((double)now, back, month)));
-		count++;
-		json_decref(months);
-	}
-	return count;
-}
-
-/* Removes the service with the longest downtime in a month, and returns it; -1 if none was down. */
-static int pop_longest_downtime(struct downtime *all, int count, int back, double *ret_seconds)
-{
-	int found = -1;
-
-	for (int i = 0; i < count; i++)
-		if (all[i].seconds[back] > 0 &&
-			(found < 0 || all[i].seconds[back] > all[found].seconds[back]))
-			found = i;
-	if (found < 0)
-		return -1;
-	*ret_seconds = all[found].seconds[back];
-	all[found].seconds[back] = 0;
+	*ret_seconds = 0;
+	json_object_foreach (downtimes, name, seconds)
+		if (json_number_value(seconds) > *ret_seconds) {
+			*ret_seconds = json_number_value(seconds);
+			found = name;
+		}
 	return found;
 }
 
-static void print_month(
-	struct downtime *all, int count, int back, const char *month, double most, FILE *to)
+/* Empties `downtimes`. The bar has the full width for `most` seconds. */
+static void print_month(json_t *downtimes, const char *month, double most, FILE *to)
 {
-	double seconds = 0, longest = 0;
-	int told = 0, left = 0;
+	struct words names = { 0 };
+	double seconds, longest = 0;
 
-	html_printf(to, "<tr><th scope=\"row\">%s</th><td>", month);
-	for (int i; (i = pop_longest_downtime(all, count, back, &seconds)) >= 0;) {
+	for (const char *name; (name = find_longest(downtimes, &seconds));) {
 		longest = longest > 0 ? longest : seconds;
-		if (told < EVENTS_SHOWN)
-			html_printf(to, "%s%s %d s", told++ ? ", " : "", all[i].service,
-				(int)(seconds + 0.999));
-		else
-			left++;
+		words_add(&names, arena_printf("%s %d s", name, (int)(seconds + 0.999)));
+		json_object_del(downtimes, name);
 	}
-	if (left)
-		html_printf(to, " and %d more", left);
-	if (!told)
-		html_printf(to, "none");
-	else
+	html_printf(to, "<tr><th scope=\"row\">%s</th><td>%s", month,
+		names.count ? words_summarize(&names, EVENTS_SHOWN) : "none");
+	if (names.count)
 		fprintf(to,
 			"<svg viewBox=\"0 0 100 4\" preserveAspectRatio=\"none\" aria-hidden=\"true\">"
 			"<rect class=\"outage\" width=\"%.1f\" height=\"4\"/></svg>",
@@ -255,20 +220,19 @@ static void print_month(
 
 static void print_months(const json_t *outage_log, long long now, FILE *to)
 {
-	struct downtime *all = NULL;
-	int count = read_months(outage_log, now, &all);
+	json_auto_t *all = outage_log_downtimes(outage_log, now);
 	char month[MONTH_MAX], first[MONTH_MAX];
-	double most = 1;
+	double most = 1, seconds;
 
-	for (int i = 0; i < count; i++)
-		for (int back = 0; back < MONTHS; back++)
-			if (all[i].seconds[back] > most)
-				most = all[i].seconds[back];
+	for (int back = 0; back < MONTHS; back++) {
+		find_longest(json_object_get(all, month_name((double)now, back, month)), &seconds);
+		most = seconds > most ? seconds : most;
+	}
 	month_name((double)outage_log_began(outage_log), 0, first);
 	html_printf(to, "<h3>Downtime by month</h3>\n<table>\n");
 	for (int back = 0; back < MONTHS; back++)
 		if (strcmp(month_name((double)now, back, month), first) >= 0)
-			print_month(all, count, back, month, most, to);
+			print_month(json_object_get(all, month), month, most, to);
 	html_printf(to, "</table>\n<p class=\"advice\">Counted since %s.</p>\n",
 		status_time(outage_log_began(outage_log)));
 }

@@ -136,7 +136,6 @@ json_t *outage_log_record(
 	struct timespec up = { 0 };
 	long long booted;
 	json_t *outage_log;
-	double step;
 	int r;
 
 	if (foreign)
@@ -153,9 +152,7 @@ json_t *outage_log_record(
 	outage_log = load_or_create(now, booted);
 	if (!outage_log)
 		return NULL;
-	step = record_clock(outage_log, booted);
-	if (step < 0 || step > 0)
-		outage_log_shift(outage_log, step);
+	outage_log_shift(outage_log, record_clock(outage_log, booted));
 	outage_log_update(outage_log, cluster, now);
 	r = save_file(outage_log);
 	if (r == 0) {
@@ -553,6 +550,21 @@ json_t *outage_log_months(const json_t *outage_log, const char *service, long lo
 	}
 	json_decref(all);
 	return shown;
+}
+
+json_t *outage_log_downtimes(const json_t *outage_log, long long now)
+{
+	json_t *all = json_object(), *entry, *seconds;
+	const char *service, *month;
+
+	json_object_foreach (json_object_get(outage_log, "services"), service, entry) {
+		json_auto_t *months = outage_log_months(outage_log, service, now);
+
+		json_object_foreach (months, month, seconds)
+			if (json_number_value(seconds) > 0)
+				json_object_set(get_object(all, month), service, seconds);
+	}
+	return all;
 }
 
 json_t *outage_log_recent(const json_t *outage_log, const char *service, long long now)

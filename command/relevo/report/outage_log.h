@@ -42,6 +42,9 @@ struct outage_totals outage_log_totals(
 /* The seconds of outage in each of the MONTHS in which it was counted; a new object. */
 json_t *outage_log_months(const json_t *outage_log, const char *service, long long now);
 
+/* The same for all services, by month and then by service, without zeroes; a new object. */
+json_t *outage_log_downtimes(const json_t *outage_log, long long now);
+
 /*
  * When the outages of the last day began and ended, in order; one that lasts ends now. A new array:
  * [[1766000000, 1766000045.5]].

@@ -298,22 +298,15 @@ static void show_failback(const struct cluster_state *cluster, long long now, FI
 }
 
 /* Prints "web 45 s, db 12 s", including services that have since been deleted. */
-static void show_month(
-	const json_t *outage_log, const char *month, const char *period, long long now, FILE *to)
+static void show_month(json_t *downtimes, const char *period, FILE *to)
 {
 	struct words outages = { 0 };
 	const char *name;
-	json_t *entry;
+	json_t *seconds;
 
-	json_object_foreach (json_object_get(outage_log, "services"), name, entry) {
-		json_t *months = outage_log_months(outage_log, name, now);
-		double seconds = json_number_value(json_object_get(months, month));
-
-		if (seconds > 0)
-			words_add(&outages, arena_printf("%s %lld s", plain_text(name),
-						    (long long)(seconds + 0.999)));
-		json_decref(months);
-	}
+	json_object_foreach (downtimes, name, seconds)
+		words_add(&outages, arena_printf("%s %lld s", plain_text(name),
+					    (long long)(json_number_value(seconds) + 0.999)));
 	if (outages.count)
 		fprintf(to, "Down %s: %s\n", period, words_join(&outages, ", "));
 	else
@@ -325,15 +318,16 @@ static void show_outages(const json_t *outage_log, long long now, FILE *to)
 {
 	char month[MONTH_MAX], first[MONTH_MAX];
 	long long began = outage_log_began(outage_log);
+	json_auto_t *all = outage_log_downtimes(outage_log, now);
 
 	month_name((double)began, 0, first);
 	for (int back = 0; began && back < 2; back++) {
-		month_name((double)now, back, month);
+		json_t *downtimes = json_object_get(all, month_name((double)now, back, month));
+
 		if (strcmp(month, first) > 0)
-			show_month(outage_log, month, arena_printf("in %s", month), now, to);
+			show_month(downtimes, arena_printf("in %s", month), to);
 		else if (strcmp(month, first) == 0)
-			show_month(outage_log, month,
-				arena_printf("since %.10s", status_time(began)), now, to);
+			show_month(downtimes, arena_printf("since %.10s", status_time(began)), to);
 	}
 }
 
