@@ -7,6 +7,7 @@
 #include "cluster/constraints.h"
 #include "cluster/history.h"
 #include "cluster/replica_state.h"
+#include "report/down_reason.h"
 
 const char *cluster_shutdown_reboots(const struct cluster_state *cluster)
 {
@@ -155,20 +156,6 @@ const char *replica_wait_advice(
 		awaited, holder);
 }
 
-static bool has_failed_start(
-	const struct cluster_state *cluster, const struct cluster_service *service, int node)
-{
-	const xmlNode *state = history_node(cluster->cib, cluster->node[node].name);
-
-	for (const xmlNode *one = history_next_failure(state, NULL); one;
-		one = history_next_failure(state, one))
-		if (xml_is(one, "operation", "start") &&
-			cluster_service_of(cluster, xml_get(one->parent, "id")) ==
-				service - cluster->service)
-			return true;
-	return false;
-}
-
 bool service_needs_cleanup(
 	const struct cluster_state *cluster, const struct cluster_service *service)
 {
@@ -180,7 +167,8 @@ bool service_needs_cleanup(
 	for (int i = 0; i < service->mirrors; i++)
 		ready = node_set_and(ready, read_replicas(cluster, service->mirror[i]).usable);
 	for (int i = 0; i < cluster->nodes; i++)
-		if (node_set_has(ready, i) && has_failed_start(cluster, service, i))
+		if (node_set_has(ready, i) &&
+			service_find_failure(cluster, service, cluster->node[i].name, "start"))
 			return true;
 	return false;
 }

@@ -246,14 +246,13 @@ static const char *read_drill_file(const char *report, const char *end, size_t *
 
 static void print_drill(const struct cluster_state *cluster, FILE *to)
 {
-	char path[PATH_MAX];
 	size_t text_size = 0, size = 0;
-	bool found = drill_report_newest(DRILL_FOLDER, "", path);
-	const char *text = found ? read_drill_file(path, ".txt", &text_size) : NULL;
-	const char *drawn = found ? read_drill_file(path, ".svg", &size) : NULL;
+	const char *path = drill_report_newest(DRILL_FOLDER, "");
+	const char *text = path ? read_drill_file(path, ".txt", &text_size) : NULL;
+	const char *drawn = path ? read_drill_file(path, ".svg", &size) : NULL;
 
 	html_printf(to, "<h3>The last drill</h3>\n");
-	if (found && !text) {
+	if (path && !text) {
 		html_printf(to, "<p>Its report is %s.txt, for root on this node.</p>\n", path);
 		return;
 	}

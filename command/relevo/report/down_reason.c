@@ -72,13 +72,14 @@ static const char *find_cluster_cause(struct finder *finder, const struct cluste
 	return NULL;
 }
 
-static const xmlNode *find_failure(const struct cluster_state *cluster,
-	const struct cluster_service *service, const char *host)
+const xmlNode *service_find_failure(const struct cluster_state *cluster,
+	const struct cluster_service *service, const char *host, const char *action)
 {
 	const xmlNode *state = history_node(cluster->cib, host), *failure = NULL;
 
 	while ((failure = history_next_failure(state, failure)))
-		if (cib_has(service->resource, xml_get(failure->parent, "id")))
+		if (cib_has(service->resource, xml_get(failure->parent, "id")) &&
+			(!action || xml_is(failure, "operation", action)))
 			break;
 	return failure;
 }
@@ -100,7 +101,7 @@ static enum obstacle check_host(const struct cluster_state *cluster,
 					   node_state_name(node->state)));
 		return OBSTACLE_ABSENT;
 	}
-	failure = find_failure(cluster, service, node->name);
+	failure = service_find_failure(cluster, service, node->name, NULL);
 	if (failure) {
 		words_add(reasons, arena_printf("its %.20s failed on %.64s (%.160s)",
 					   xml_get(failure, "operation"), node->name,

@@ -8,4 +8,8 @@
 /* Returns the reason, and sets the remedy for the finder's next problem. */
 const char *down_reason_find(struct finder *finder, const struct cluster_service *service);
 
+/* The record of the service's first failure on a host, or NULL. With `action`, only of that one. */
+const xmlNode *service_find_failure(const struct cluster_state *cluster,
+	const struct cluster_service *service, const char *host, const char *action);
+
 #endif

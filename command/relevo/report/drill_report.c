@@ -21,7 +21,7 @@
 #define STAMP_SIZE 20 /* bytes of it */
 
 /* For a prefix such as "move-g1.", leaving room for the timestamp and the extension. */
-#define PREFIX_SIZE 202
+#define PREFIX_MAX 200
 
 /* Bytes of a report's three files, with many services. */
 #define REPORT_MAX (256 << 10)
@@ -55,13 +55,14 @@ int drill_report_prepare(const char *folder)
 }
 
 /* "move-g1.": what the files of such a drill begin with. */
-static void format_file_prefix(const struct relocation_record *record, char name[PREFIX_SIZE])
+static const char *format_file_prefix(const struct relocation_record *record)
 {
-	snprintf(name, PREFIX_SIZE - 1, "%s-%s", record->what, record->name);
+	char *name = (char *)arena_printf("%s-%s", record->what, record->name);
+
 	for (char *c = name; *c; c++)
 		if (*c == '/' || (unsigned char)*c < ' ')
 			*c = '_';
-	strcat(name, ".");
+	return arena_printf("%.*s.", PREFIX_MAX, name);
 }
 
 /* The timestamp in the name of such a report; "" for any other file. */
@@ -76,30 +77,25 @@ static const char *read_stamp(const char *file, const char *prefix)
 	return dot - STAMP_SIZE;
 }
 
-bool drill_report_newest(const char *folder, const char *prefix, char ret_path[PATH_MAX])
+const char *drill_report_newest(const char *folder, const char *prefix)
 {
-	char newest[NAME_MAX + 1] = "";
+	const char *newest = "";
 	DIR *open = opendir(folder);
 	const struct dirent *entry;
 
 	while (open && (entry = readdir(open)))
 		if (strcmp(read_stamp(entry->d_name, prefix), read_stamp(newest, prefix)) > 0)
-			snprintf(newest, sizeof(newest), "%s", entry->d_name);
+			newest = arena_printf("%s", entry->d_name);
 	if (open)
 		closedir(open);
-	snprintf(ret_path, PATH_MAX, "%s/%.*s", folder, (int)strlen(newest) - 5, newest);
-	return *newest;
+	return *newest ? arena_printf("%s/%.*s", folder, (int)strlen(newest) - 5, newest) : NULL;
 }
 
 json_t *drill_report_last(const char *folder, const struct relocation_record *record)
 {
-	char prefix[PREFIX_SIZE], path[PATH_MAX];
-	json_t *last;
+	const char *path = drill_report_newest(folder, format_file_prefix(record));
+	json_t *last = path ? json_load_file(arena_printf("%s.json", path), 0, NULL) : NULL;
 
-	format_file_prefix(record, prefix);
-	if (!drill_report_newest(folder, prefix, path))
-		return NULL;
-	last = json_load_file(arena_printf("%s.json", path), 0, NULL);
 	if (!json_array_size(json_object_get(last, "services")) ==
 		!service_moves_any_leaves(&record->services))
 		return last;
@@ -301,15 +297,14 @@ int drill_report_save(const char *folder, const struct relocation_record *record
 	const json_t *report, const json_t *last, char ret_path[PATH_MAX])
 {
 	static const char *const ends[] = { ".json", ".txt", ".svg" };
-	char prefix[PREFIX_SIZE], stamp[32];
+	char stamp[32];
 	struct arena_text texts[ARRAY_SIZE(ends)];
 	struct tm tm;
 	int r = 0;
 
-	format_file_prefix(record, prefix);
 	gmtime_r(&record->begun, &tm);
 	strftime(stamp, sizeof(stamp), STAMP, &tm);
-	snprintf(ret_path, PATH_MAX, "%s/%s%s", folder, prefix, stamp);
+	snprintf(ret_path, PATH_MAX, "%s/%s%s", folder, format_file_prefix(record), stamp);
 	json_dumpf(report, arena_text_open(&texts[0]), DRILL_JSON);
 	drill_report_print(report, last, arena_text_open(&texts[1]));
 	drill_svg_print(record, arena_text_open(&texts[2]));

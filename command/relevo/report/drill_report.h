@@ -19,9 +19,9 @@ int drill_report_prepare(const char *folder);
 
 /*
  * Finds the newest report whose name has this prefix, and returns the name without an extension.
- * False if there is none.
+ * NULL if there is none.
  */
-bool drill_report_newest(const char *folder, const char *prefix, char ret_path[PATH_MAX]);
+const char *drill_report_newest(const char *folder, const char *prefix);
 
 /*
  * The newest report of such a drill, for json_decref(). NULL if there is none, or if the node ran

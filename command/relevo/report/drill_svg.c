@@ -260,7 +260,7 @@ void drill_svg_print(const struct relocation_record *record, FILE *to)
 	int height = TITLE + AXIS + count_lanes(record) * (LANE + GAP);
 	int whole = height * (record->returned ? 2 : 1) + LEGEND + 20;
 	long long now = deadline_now(), away = record->returned ? record->returned : now;
-	char title[256];
+	const char *title = arena_printf("drill %s %s: failover", record->what, record->name);
 	struct panel panel = { to, title, "seconds since the drill began", record->asked,
 		record->asked - 1000, away, 8, find_left(record) };
 
@@ -269,7 +269,6 @@ void drill_svg_print(const struct relocation_record *record, FILE *to)
 		"viewBox=\"0 0 %d %d\" font-family=\"'DejaVu Sans', Verdana, Arial, sans-serif\">\n"
 		"<rect width=\"100%%\" height=\"100%%\" fill=\"#fdfdfb\"/>\n",
 		WIDTH, whole, WIDTH, whole);
-	snprintf(title, sizeof(title), "drill %s %s: failover", record->what, record->name);
 	draw_panel(&panel, record);
 	if (record->returned) {
 		panel.title = "Failback";

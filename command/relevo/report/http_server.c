@@ -145,31 +145,28 @@ static void print_html_headers(FILE *to)
 }
 
 int http_respond(int fd, int status, const struct http_request *request, const char *body,
-	size_t size, const struct deadline *deadline)
+	const struct deadline *deadline)
 {
 	struct arena_text head;
 	FILE *to = arena_text_open(&head);
-	const char *text;
 	int r;
 
-	if (status != 200) {
+	if (status != 200)
 		body = arena_printf("%s\n", reason_phrase(status));
-		size = strlen(body);
-	}
 	fprintf(to, "HTTP/1.1 %d %.*s\r\n", status, (int)strcspn(reason_phrase(status), ":"),
 		reason_phrase(status));
 	if (status == 200 && request->wants_dashboard)
 		print_html_headers(to);
 	else
 		fputs("Content-Type: text/plain; version=0.0.4; charset=utf-8\r\n", to);
-	fprintf(to, "Content-Length: %zu\r\n%sConnection: close\r\n\r\n", size,
+	fprintf(to, "Content-Length: %zu\r\n%sConnection: close\r\n\r\n", strlen(body),
 		status == 405 ? "Allow: GET, HEAD\r\n" : "");
-	text = arena_text_close(&head);
+	arena_text_close(&head);
 	/* A client that stops reading must not hold this process. */
 	fcntl(fd, F_SETFL, fcntl(fd, F_GETFL) | O_NONBLOCK);
-	r = write_all(fd, text, head.size, deadline);
+	r = write_all(fd, head.text, head.size, deadline);
 	if (r == 0 && !request->head)
-		r = write_all(fd, body, size, deadline);
+		r = write_all(fd, body, strlen(body), deadline);
 	shutdown(fd, SHUT_WR);
 	return r;
 }

@@ -24,6 +24,6 @@ int http_request_read(int fd, const struct deadline *deadline, struct http_reque
 
 /* Sends `body` for status 200, and otherwise the reason phrase. Returns 0 or -errno. */
 int http_respond(int fd, int status, const struct http_request *request, const char *body,
-	size_t size, const struct deadline *deadline);
+	const struct deadline *deadline);
 
 #endif

@@ -208,7 +208,7 @@ static void find_in_services(struct finder *finder)
 
 /*
  * Lists the services that would stop for the same reason as `first`: "g1, g2 and 3 more". A DRBD
- * resource below a service is left out.
+ * resource below a service is left out. NULL if the reason was reported for an earlier service.
  */
 static const char *list_affected(const struct cluster_query *query, const struct forecast *result,
 	const struct key_table *by_reason, int first)
@@ -216,23 +216,17 @@ static const char *list_affected(const struct cluster_query *query, const struct
 	const struct cluster_state *cluster = &query->cluster;
 	struct words names = { 0 };
 
-	key_table_each (i, by_reason, result[first].reason, cluster->services)
-		if (result[i].kind == FORECAST_ENDS && !cluster->service[i].is_below &&
-			strcmp(result[i].reason, result[first].reason) == 0)
+	key_table_each (i, by_reason, result[first].reason, cluster->services) {
+		if (result[i].kind != FORECAST_ENDS ||
+			strcmp(result[i].reason, result[first].reason) != 0)
+			continue;
+		if (i < first)
+			return NULL;
+		if (!cluster->service[i].is_below)
 			words_add(&names, arena_printf("%.100s", cluster->service[i].name));
+	}
 	return names.count ? words_summarize(&names, NAMES_SHOWN)
 			   : arena_printf("%.100s", cluster->service[first].name);
-}
-
-/* True if this reason was already reported for an earlier service. */
-static bool is_reported(
-	const struct forecast *result, const struct key_table *by_reason, int service)
-{
-	key_table_each (i, by_reason, result[service].reason, service)
-		if (result[i].kind == FORECAST_ENDS &&
-			strcmp(result[i].reason, result[service].reason) == 0)
-			return true;
-	return false;
 }
 
 /* Sets the remedy that would let a service survive the loss of the site. */
@@ -306,12 +300,15 @@ static void find_in_forecast(struct finder *finder, const struct forecast_site *
 		report_problem(finder, PROBLEM_FORECAST, about_failure(finder, site),
 			"what happens if it fails is not known: pacemaker's scheduler did not answer");
 	for (int i = 0; i < query->cluster.services; i++) {
-		if (!is_outage(query, site, i) || is_reported(result, by_reason, i))
+		const char *names = is_outage(query, site, i)
+					    ? list_affected(query, result, by_reason, i)
+					    : NULL;
+
+		if (!names)
 			continue;
 		advise_outage(finder, &query->cluster.service[i], &result[i]);
 		report_problem(finder, PROBLEM_FORECAST, about_failure(finder, site),
-			"if it failed now, %s would not run: %s",
-			list_affected(query, result, by_reason, i), result[i].reason);
+			"if it failed now, %s would not run: %s", names, result[i].reason);
 	}
 	key_table_free(by_reason);
 	find_memory_shortfalls(finder, site);

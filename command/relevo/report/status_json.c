@@ -194,7 +194,7 @@ static json_t *services_json(
 
 		json_array_append_new(services,
 			json_pack("{s:s, s:s, s:b, s:b, s:b, s:o, s:o, s:o, s:o, s:o, s:o, s:o, "
-				  "s:o, s:o, s:s?, s:s?, s:o, s:o, s:o}",
+				  "s:o, s:o, s:s?, s:s?, s:o, s:o, s:o, s:o, s:s?, s:b, s:s?}",
 				"name", one->name, "kind", service_kind_name(one), "clone",
 				one->clone, "wanted", one->wanted, "managed", one->managed, "nodes",
 				status_names_json(cluster, one->on), "copies",
@@ -209,9 +209,7 @@ static json_t *services_json(
 				one->ticket, "home", one->home, "last_backup",
 				number(backup, backup > 0), "backup_max_age_seconds",
 				number(limit, limit > 0), "memory_mib",
-				number(one->memory, one->memory > 0)));
-		json_object_update_new(json_array_get(services, (size_t)i),
-			json_pack("{s:o, s:s?, s:b, s:s?}", "snapshot",
+				number(one->memory, one->memory > 0), "snapshot",
 				number(snapshot, snapshot > 0), "local_host", one->local_host,
 				"waits_for_host", service_waits_for_host(cluster, one),
 				"waits_for_replica_on",

@@ -96,19 +96,19 @@ static bool is_cache_fresh(void)
  * Only one query runs at a time, and requests that arrive
  * meanwhile share its result.
  */
-static const char *get_dashboard(const struct deadline *deadline, size_t *ret_size)
+static const char *get_dashboard(const struct deadline *deadline)
 {
+	size_t size;
 	int r = state_make_folder();
 	auto_close int locked = r < 0 ? r : file_lock(CACHE_LOCK, deadline);
-	const char *before = arena_own(file_text(CACHE_FILE, DASHBOARD_MAX, ret_size)), *text;
+	const char *before = arena_own(file_text(CACHE_FILE, DASHBOARD_MAX, &size)), *text;
 	struct deadline query_deadline = deadline_in(cli_options.timeout);
 
 	if (before && (locked == -ETIMEDOUT || is_cache_fresh()))
 		return before;
 	text = query_and_render(true, before, &query_deadline, &r);
-	*ret_size = strlen(text);
 	if (locked >= 0)
-		file_write(CACHE_FILE, text, *ret_size, 0600);
+		file_write(CACHE_FILE, text, strlen(text), 0600);
 	return text;
 }
 
@@ -117,21 +117,18 @@ static enum exit_code serve_request(const struct deadline *deadline)
 {
 	struct deadline client = deadline_slice(deadline, CLIENT_MS);
 	const char *text = NULL;
-	size_t size = 0;
 	struct http_request request;
 	int status = http_request_read(STDIN_FILENO, &client, &request), r;
 
 	signal(SIGPIPE, SIG_IGN);
-	if (status == 200 && request.wants_dashboard) {
-		text = get_dashboard(deadline, &size);
-	} else if (status == 200) {
+	if (status == 200 && request.wants_dashboard)
+		text = get_dashboard(deadline);
+	else if (status == 200)
 		text = query_and_render(false, NULL, deadline, &r);
-		size = strlen(text);
-	}
 	if (status < 0)
 		return cli_error(-status, NULL, "no HTTP request came");
 	client = deadline_in(request.wants_dashboard ? DASHBOARD_CLIENT_MS : CLIENT_MS);
-	r = http_respond(STDOUT_FILENO, status, &request, text, size, &client);
+	r = http_respond(STDOUT_FILENO, status, &request, text, &client);
 	return r < 0 ? EXIT_PROBLEM : EXIT_OK;
 }
 

@@ -82,7 +82,6 @@ static bool parse_fencing(const char *message, struct log_record *record)
 
 static bool parse_membership(const char *message, struct log_record *record)
 {
-	snprintf(record->node, sizeof(record->node), "%s", record->host);
 	record->kind = RECORD_STARTED;
 	if (after(message, "Starting Pacemaker controller"))
 		return true;
@@ -149,7 +148,6 @@ static bool parse_health(const char *text, struct log_record *record)
 		record->kind = RECORD_HOST_GIVES_UP;
 	else
 		return false;
-	snprintf(record->node, sizeof(record->node), "%s", record->host);
 	snprintf(record->text, sizeof(record->text), "%s", rest + length);
 	return true;
 }
@@ -159,7 +157,6 @@ static bool parse_command(const char *text, struct log_record *record)
 {
 	int length = 0;
 
-	snprintf(record->node, sizeof(record->node), "%s", record->host);
 	record->kind = RECORD_COMMAND_ENDS;
 	if (sscanf(text, "%20[0-9]]: " COMMAND_LOG_ENDS "%3[0-9]", record->resource,
 		    record->word) == 2)
@@ -195,6 +192,7 @@ bool log_record_parse(const char *line, const char *host, struct log_record *ret
 	int length = 0;
 
 	*ret = (struct log_record){ .ms = parse_time(line), .host = host };
+	snprintf(ret->node, sizeof(ret->node), "%s", host); /* unless the message names one */
 	if (ret->ms <= 0 || sscanf(line, "%*s %*s %63[a-z-]%n", program, &length) != 1)
 		return false;
 	if (strcmp(program, "relevo") == 0)
