@@ -143,6 +143,22 @@ static void test_standing_problems(void)
 		"redundancy-lost problem ", "but lost redundancy hides no lasting problem");
 }
 
+/* The problems of a forecast are missing while it is made again. */
+static void test_pending_forecasts(void)
+{
+	same_text(MESSAGES({ 100, { PROBLEMS(1, 1) } }, { 600, { .is_partial = true } }),
+		"problem ", "a pending forecast holds back \"resolved\"");
+	same_text(MESSAGES({ 100, { PROBLEMS(1, 1) } }, { 600, { .is_partial = true } },
+			  { 100, { HEALTHY } }),
+		"problem resolved ", "... until it is ready");
+	same_text(MESSAGES({ 100, { PROBLEMS(1, 1) } }, { 600, { .is_partial = true } },
+			  { 100, { PROBLEMS(1, 1) } }),
+		"problem ", "a problem that it finds again is no news");
+	same_text(MESSAGES({ 100, { .has_problems = true, .services_down = 1 } },
+			  { 100, { .is_partial = true } }),
+		"problem resolved ", "the end of an outage does not wait for it");
+}
+
 static void test_outages(void)
 {
 	same_text(MESSAGES({ 80, { MISSING, .is_fencing = true, .services_down = 4 } },
@@ -227,6 +243,7 @@ int main(void)
 	test_failovers();
 	test_problems();
 	test_standing_problems();
+	test_pending_forecasts();
 	test_outages();
 	test_clocks();
 	for (unsigned seed = 0; seed < 200; seed++)
