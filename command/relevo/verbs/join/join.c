@@ -272,7 +272,7 @@ static enum exit_code add_existing_nodes(struct join *join)
 		join->is_new_cluster ? 0 : corosync_conf_hosts(join->old_conf, nodes, PLAN_HOSTS);
 	bool had_qdevice = count && corosync_conf_has_qdevice(join->old_conf), grows;
 
-	corosync_nodes_name(nodes, count, join->cib);
+	corosync_nodes_name(nodes, count, join->document);
 	for (int i = 0; i < count; i++)
 		if (!*nodes[i].name)
 			return cli_error(0,
@@ -311,7 +311,7 @@ static bool was_added(const struct join *join, const char *name)
 	auto_free char *names = NULL;
 
 	if (!join->is_resumed || join->is_new_cluster ||
-		cib_find_primitive(xmlDocGetRootElement(join->cib), arena_printf("fence-%s", name)))
+		cib_find_primitive(join->cib, arena_printf("fence-%s", name)))
 		return false; /* its fence device is the last step */
 	names = strndup(join->old_conf + length, strcspn(join->old_conf + length, "\n"));
 	return value_has_word(names, name, strlen(name));
@@ -319,10 +319,14 @@ static bool was_added(const struct join *join, const char *name)
 
 static enum exit_code read_cluster(struct join *join)
 {
-	if (session_read(&join->cib, &join->monitor))
-		return EXIT_OK;
-	return cli_error(
-		0, "systemctl start corosync pacemaker", "nothing was done: %s", session_why());
+	xmlDoc *monitor;
+
+	if (!session_read(&join->document, &monitor))
+		return cli_error(0, "systemctl start corosync pacemaker", "nothing was done: %s",
+			session_why());
+	join->cib = xmlDocGetRootElement(join->document);
+	join->status = monitor_status(monitor);
+	return EXIT_OK;
 }
 
 /* Finds out which nodes are online, and whether the host to be replaced may still be running. */
@@ -330,8 +334,7 @@ static enum exit_code check_membership(struct join *join)
 {
 	for (int i = 0; i < join->count; i++) {
 		struct join_host *host = &join->host[i];
-		struct node_status node =
-			status_find_node(monitor_status(join->monitor), host->name);
+		struct node_status node = status_find_node(join->status, host->name);
 
 		if (host == join->local && !node.online)
 			return cli_error(0, "run it again when crm_mon -1 shows it online",
@@ -358,7 +361,7 @@ static enum exit_code check_membership(struct join *join)
 		join->needs_confirmation = !node.element || node.unclean;
 		if (join->needs_confirmation && !join_options.is_off)
 			return cli_error(0,
-				fence_has_watchdog(xmlDocGetRootElement(join->cib), host->name)
+				fence_has_watchdog(join->cib, host->name)
 					? "wait until its watchdog has fenced it: relevo status"
 					: arena_printf(
 						  "stonith_admin --fence %s; or --is-off, if you have seen it",
@@ -412,7 +415,7 @@ static void describe_hosts(struct join *join)
 			"all");
 }
 
-static void describe_plan(struct join *join, const struct survey *survey)
+static void describe_plan(struct join *join)
 {
 	describe_hosts(join);
 	join_describe_nodes();
@@ -420,7 +423,7 @@ static void describe_plan(struct join *join, const struct survey *survey)
 	join_describe_pool();
 	join_describe_disks(join);
 	join_describe_fencing(join);
-	join_describe_xen(survey);
+	join_describe_xen(join->survey);
 	join_describe_votes(join);
 	join_describe_services(join);
 	join_describe_network(join);
@@ -451,31 +454,31 @@ static enum exit_code find_hosts(struct join *join)
 }
 
 /* Decides which node may run which VM. Each part builds on the CIB that the last one leaves. */
-static enum exit_code check_placement(struct join *join, struct survey *survey)
+static enum exit_code check_placement(struct join *join)
 {
 	enum exit_code code;
 
 	join_begin_future(join);
-	code = survey_read(survey, join);
+	code = survey_read(join);
 	/* A certificate would make a quorum node with libvirt a VM host at the next join. */
 	for (struct join_host *host = join->local + 1; host < join->host + join->count; host++)
-		if (host->was_member && !host->is_new && survey->has_certificate &&
-			!survey_find(survey, host->name)->is_vm_host)
+		if (host->was_member && !host->is_new && join->survey->has_certificate &&
+			!survey_find(join->survey, host->name)->is_vm_host)
 			host->runs_guests = false;
 	if (code == EXIT_OK)
-		code = join_check_lists(join, survey);
+		code = join_check_lists(join);
 	if (code == EXIT_OK)
-		code = join_check_nodes(join, survey);
+		code = join_check_nodes(join);
 	if (code == EXIT_OK)
-		code = join_check_hypervisors(join, survey);
+		code = join_check_hypervisors(join);
 	if (code == EXIT_OK)
 		code = join_check_disks(join);
 	if (code == EXIT_OK)
-		join_check_pool(join, survey);
+		join_check_pool(join);
 	return code;
 }
 
-static enum exit_code prepare_join(struct join *join, struct survey *survey)
+static enum exit_code prepare_join(struct join *join)
 {
 	enum exit_code code = join->is_new_cluster ? EXIT_OK : read_cluster(join);
 
@@ -494,9 +497,9 @@ static enum exit_code prepare_join(struct join *join, struct survey *survey)
 	if (code == EXIT_OK)
 		code = join_check_watchdog(join);
 	if (code == EXIT_OK)
-		code = check_placement(join, survey);
+		code = check_placement(join);
 	if (code == EXIT_OK)
-		code = join_check_replication(join, survey);
+		code = join_check_replication(join);
 	return code == EXIT_OK ? join_check_fencing(join) : code;
 }
 
@@ -525,13 +528,13 @@ static bool repairs_quorum(const struct join *join)
 	       cluster_check_quorum(why) < 0;
 }
 
-static enum exit_code make_plan(struct join *join, const struct survey *survey)
+static enum exit_code make_plan(struct join *join)
 {
 	enum exit_code code;
 
 	join->plan.hosts = join_names(join, JOIN_ALL);
 	join->plan.operation = join_describe_operation(join);
-	join_plan_holds(join, survey);
+	join_plan_holds(join);
 	if (join->needs_confirmation)
 		plan_confirm_fencing(join);
 	if (join->changes_network &&
@@ -543,7 +546,7 @@ static enum exit_code make_plan(struct join *join, const struct survey *survey)
 	join_plan_service_lists(join);
 	join_plan_fencing_files(join);
 	join_plan_services(join);
-	join_plan_xen(join, survey);
+	join_plan_xen(join);
 	join_plan_disks(join);
 	if (!join->is_new_cluster && *join_names(join, JOIN_SITES))
 		plan_add_step(
@@ -651,7 +654,7 @@ static void report_failback(const struct join *join)
 	char names[NAME_LIST_MAX] = "";
 	bool mirrors = false;
 
-	cib_each_primitive (primitive, xmlDocGetRootElement(join->cib)) {
+	cib_each_primitive (primitive, join->cib) {
 		const char *home = constraints_home(primitive);
 
 		mirrors |= cib_kind(primitive) == KIND_MIRROR;
@@ -707,7 +710,6 @@ static void report_result(struct join *join)
 static enum exit_code run_join(char *const operands[])
 {
 	static struct join join;
-	static struct survey survey;
 	const char *network = join_options.network;
 	enum exit_code code;
 	char *conf;
@@ -729,12 +731,12 @@ static enum exit_code run_join(char *const operands[])
 	join.plan = (struct plan){ .subject = "cluster", .self = join.self };
 	code = add_named_hosts(&join, operands);
 	if (code == EXIT_OK)
-		code = prepare_join(&join, &survey);
+		code = prepare_join(&join);
 	if (code == EXIT_OK)
-		code = make_plan(&join, &survey);
+		code = make_plan(&join);
 	if (code == EXIT_OK) {
 		if (!plan_options.print)
-			describe_plan(&join, &survey);
+			describe_plan(&join);
 		code = plan_execute(&join.plan);
 		if (code == EXIT_OK && !plan_options.print)
 			report_result(&join);

@@ -31,9 +31,7 @@ static const char *read_value(struct join_device_reply reply, const char *name)
 
 static const xmlNode *find_old_device(const struct join *join, const struct join_device *device)
 {
-	return join->cib ? cib_find_primitive(xmlDocGetRootElement(join->cib),
-				   arena_printf("fence-%s", device->target))
-			 : NULL;
+	return cib_find_primitive(join->cib, arena_printf("fence-%s", device->target));
 }
 
 /* The UUID in a host's firmware, or "". */
@@ -324,7 +322,7 @@ void join_bmc_plan_cleanup(struct join *join, const struct join_device *device, 
 	if (cleanup.xpaths.count)
 		plan_add_commands(&join->plan, join->self, edit_delete_each(&cleanup.xpaths));
 	/* A new password in the file changes no parameter, so Pacemaker would not try again. */
-	cib_each_node (node, xmlDocGetRootElement(join->cib))
+	cib_each_node (node, join->cib)
 		if (is_updated && fence_state_has_failed(old, node))
 			plan_add_step(&join->plan, join->self,
 				"crm_resource --cleanup --resource %s --node %s",

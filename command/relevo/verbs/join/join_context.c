@@ -22,7 +22,7 @@ bool join_share_zone(const xmlNode *cib, const char *one, const char *other)
 
 bool join_needs_sbd(const struct join *join, const struct join_host *host)
 {
-	const xmlNode *cib = xmlDocGetRootElement(join->cib), *device = NULL;
+	const xmlNode *cib = join->cib, *device = NULL;
 
 	if (join->watchdog.is_chosen)
 		return join->watchdog.change.wanted && host->is_node;

@@ -84,8 +84,10 @@ struct join {
 	const char *old_conf, *conf; /* this host's corosync.conf, and the new one */
 	bool changes_votes;          /* the new one adds a node or a quorum device */
 	bool changes_network;        /* it has other timeouts or heuristics */
-	xmlDoc *cib, *monitor;       /* NULL for a new cluster */
+	xmlDoc *document;            /* of the CIB; NULL for a new cluster, like the next two */
+	const xmlNode *cib, *status; /* <cib>, and the status of crm_mon */
 	struct cib_draft future;     /* the CIB with the changes that are planned so far */
+	const struct survey *survey; /* of its nodes; see join_survey.h */
 	struct words replicas;       /* the DRBD resources that this host shares with `joining` */
 	struct words foreign_files;  /* the definitions of VMs outside the zone of `joining` */
 	struct commands addresses;   /* set the migration addresses of the VM hosts */

@@ -314,7 +314,7 @@ static void plan_cluster_options(struct join *join)
 	shell_append(&commands,
 		edit_option_if_unset("crm_config", "transition-delay", TUNED_TRANSITION_DELAY));
 	/* The next drain would remove the limit that an interrupted one has left. */
-	if (join->cib && migration_limit_is_temporary(join->cib))
+	if (join->cib && migration_limit_is_temporary(join->document))
 		shell_append(&commands,
 			edit_option("crm_config", "migration-limit", TUNED_MIGRATION_LIMIT));
 	else
@@ -352,7 +352,7 @@ static void plan_finish(struct join *join, const char *hosts)
  */
 static void plan_quorum_policy(struct join *join, bool freeze)
 {
-	const char *old = cib_property(xmlDocGetRootElement(join->cib), "no-quorum-policy");
+	const char *old = cib_property(join->cib, "no-quorum-policy");
 	bool is_leftover = join->is_resumed && strcmp(old, "freeze") == 0;
 	const char *policy = !*old || strcmp(old, "ignore") == 0 || is_leftover ? "stop" : old;
 

@@ -18,7 +18,7 @@ const char *join_device_masked_value(const char *param)
 
 const char *join_device_port(const struct join *join, const char *map, const char *name)
 {
-	const char *port = arena_own(fence_map_port(xmlDocGetRootElement(join->cib), map, name));
+	const char *port = arena_own(fence_map_port(join->cib, map, name));
 
 	return port ? port : name;
 }

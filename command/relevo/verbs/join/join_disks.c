@@ -175,7 +175,7 @@ static enum exit_code prove_sources(struct join *join)
 {
 	struct replica_request request = { .purpose = REPLICA_JOIN,
 		.subject = join->joining->name,
-		.cib = xmlDocGetRootElement(join->cib),
+		.cib = join->cib,
 		.resources = storage.renewed,
 		.kept = join->self,
 		.other = join->joining->name,
@@ -328,7 +328,7 @@ static enum exit_code check_disk(
 /* True if the cluster has VMs or DRBD resources. A quorum node does not have their files. */
 static bool has_guests(const struct join *join)
 {
-	cib_each_primitive (primitive, xmlDocGetRootElement(join->cib))
+	cib_each_primitive (primitive, join->cib)
 		if (cib_kind(primitive) == KIND_GUEST || cib_kind(primitive) == KIND_MIRROR)
 			return true;
 	return false;
@@ -416,15 +416,14 @@ static void plan_volumes(struct join *join)
 
 static void plan_cleanup(struct join *join)
 {
-	const xmlNode *cib = xmlDocGetRootElement(join->cib);
 	struct words ids = { 0 };
 	struct commands commands;
 
-	cib_each_primitive (primitive, cib)
+	cib_each_primitive (primitive, join->cib)
 		words_add(&ids, xml_get(primitive, "id"));
-	commands = cleanup_failures(cib, &ids, join->joining->name);
+	commands = cleanup_failures(join->cib, &ids, join->joining->name);
 	for (int i = 0; i < storage.renewed.count; i++) {
-		const xmlNode *mirror = cib_find_mirror(cib, storage.renewed.word[i]);
+		const xmlNode *mirror = cib_find_mirror(join->cib, storage.renewed.word[i]);
 
 		if (mirror)
 			shell_append(&commands,

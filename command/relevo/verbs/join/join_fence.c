@@ -244,7 +244,7 @@ static void add_agent_option(const char *name, void *data)
  */
 static enum exit_code test_existing_devices(struct join *join)
 {
-	const xmlNode *cib = xmlDocGetRootElement(join->cib), *device = NULL;
+	const xmlNode *cib = join->cib, *device = NULL;
 	const char *name = join->joining->name;
 	const char *own_id = arena_printf("fence-%s", name);
 	enum exit_code code = EXIT_OK;
@@ -287,13 +287,13 @@ static bool has_watchdog(const struct join *join, const struct join_host *host)
 {
 	if (join->watchdog.is_chosen)
 		return join->watchdog.change.wanted;
-	return join->cib && fence_has_watchdog(xmlDocGetRootElement(join->cib), host->name);
+	return join->cib && fence_has_watchdog(join->cib, host->name);
 }
 
 /* True if the host has a fence device: a new one, one in the CIB, or sbd with disks. */
 static bool has_device(const struct join *join, const struct join_host *host)
 {
-	const xmlNode *cib = xmlDocGetRootElement(join->cib), *idle = NULL;
+	const xmlNode *cib = join->cib, *idle = NULL;
 
 	if (!host->is_node || find_device(host->name) ||
 		(join_options.disk && (host->runs_guests || host->is_director)) ||
@@ -529,8 +529,7 @@ static bool is_new_pair(const struct join *join)
 	if (join->count != 2 || join->is_new_cluster)
 		return join->count == 2;
 	return !join->has_qnetd && corosync_conf_count(join->conf) == 2 &&
-	       (join->changes_votes || join->is_resumed ||
-		       !fence_device_next(xmlDocGetRootElement(join->cib), NULL));
+	       (join->changes_votes || join->is_resumed || !fence_device_next(join->cib, NULL));
 }
 
 /* The host of a pair that should win the fencing race. */
@@ -592,7 +591,7 @@ static struct cib_draft draft_devices(const struct join *join)
 
 xmlNode *join_fencing_cib(const struct join *join)
 {
-	const xmlNode *status = xml_child(xmlDocGetRootElement(join->cib), "status");
+	const xmlNode *status = xml_child(join->cib, "status");
 	xmlNode *cib = draft_begin(join->future.cib).cib;
 
 	xml_remove_all(cib, "status"); /* the new nodes are no longer off by then */
@@ -646,16 +645,15 @@ static void plan_warnings(struct join *join)
 void join_plan_early_fencing(struct join *join)
 {
 	if (join->cib && join->changes_votes && corosync_conf_count(join->old_conf) == 1)
-		plan_add_commands(&join->plan, join->self, plan_set_fencing(join->cib, true));
+		plan_add_commands(&join->plan, join->self, plan_set_fencing(join->document, true));
 }
 
 /* With fencing enabled, Pacemaker starts nothing unless it has a fence device. */
 static void plan_no_fencing(struct join *join)
 {
-	const xmlNode *cib = xmlDocGetRootElement(join->cib);
-
-	if (!cib || (cluster_has_single_node(cib) && !fence_device_next(cib, NULL)))
-		plan_add_commands(&join->plan, join->self, plan_set_fencing(join->cib, false));
+	if (!join->cib ||
+		(cluster_has_single_node(join->cib) && !fence_device_next(join->cib, NULL)))
+		plan_add_commands(&join->plan, join->self, plan_set_fencing(join->document, false));
 }
 
 void join_plan_fencing(struct join *join)
@@ -691,6 +689,6 @@ void join_plan_fencing(struct join *join)
 	 * Fencing is essential, but is enabled last because without devices a lost node blocks
 	 * everything.
 	 */
-	plan_add_commands(&join->plan, join->self, plan_set_fencing(join->cib, true));
+	plan_add_commands(&join->plan, join->self, plan_set_fencing(join->document, true));
 	plan_warnings(join);
 }

@@ -18,8 +18,7 @@
 /* True if the join writes or removes the levels of watchdog fencing, or has written them before. */
 static bool manages_watchdog(const struct join *join)
 {
-	return join->watchdog.is_chosen ||
-	       (join->cib && watchdog_levels_exist(xmlDocGetRootElement(join->cib)));
+	return join->watchdog.is_chosen || watchdog_levels_exist(join->cib);
 }
 
 /* True if the fencer may choose levels for the node that do not have the device. */

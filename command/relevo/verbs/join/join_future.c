@@ -14,7 +14,7 @@ void join_begin_future(struct join *join)
 {
 	xmlNode *cib;
 
-	join->future = draft_begin(xmlDocGetRootElement(join->cib));
+	join->future = draft_begin(join->cib);
 	cib = join->future.cib;
 	for (int i = 0; i < join->count; i++) {
 		const struct join_host *host = &join->host[i];

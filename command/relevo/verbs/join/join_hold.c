@@ -6,6 +6,7 @@
 #include "remote/plan.h"
 #include "remote/plan_run.h"
 #include "remote/shell.h"
+#include "verbs/join/join_survey.h"
 
 static struct words held;
 
@@ -14,15 +15,14 @@ void join_hold_vm(const xmlNode *vm)
 	words_add_once(&held, arena_printf("%s", xml_get(vm, "id")));
 }
 
-static void check_node(
-	struct join *join, const struct survey *survey, const struct survey_node *node)
+static void check_node(struct join *join, const struct survey_node *node)
 {
 	struct words locks = { 0 }, checksums = { 0 };
 	struct plan_check *check;
 
 	for (int i = 0; i < held.count; i++) {
-		const char *checksum = survey_checksum(
-			survey, node, cib_find_primitive(join->future.cib, held.word[i]));
+		const char *checksum =
+			survey_checksum(node, cib_find_primitive(join->future.cib, held.word[i]));
 
 		if (checksum)
 			words_add(&checksums, checksum);
@@ -36,13 +36,13 @@ static void check_node(
 	check->needs_locks = true;
 }
 
-void join_plan_holds(struct join *join, const struct survey *survey)
+void join_plan_holds(struct join *join)
 {
 	for (int i = 0; i < held.count; i++)
 		if (strcmp(held.word[i], join->plan.subject) != 0)
 			plan_add_lock(&join->plan, held.word[i], arena_printf("'%s'", held.word[i]),
 				join->self);
-	for (int i = 0; i < survey->count && held.count; i++)
-		if (survey->node[i].answers)
-			check_node(join, survey, &survey->node[i]);
+	for (int i = 0; i < join->survey->count && held.count; i++)
+		if (join->survey->node[i].answers)
+			check_node(join, &join->survey->node[i]);
 }

@@ -6,11 +6,10 @@
 #include <libxml/tree.h>
 
 #include "verbs/join/join_context.h"
-#include "verbs/join/join_survey.h"
 
 void join_hold_vm(const xmlNode *vm);
 
 /* The plan takes their locks, and is refused if a definition has changed since the survey. */
-void join_plan_holds(struct join *join, const struct survey *survey);
+void join_plan_holds(struct join *join);
 
 #endif

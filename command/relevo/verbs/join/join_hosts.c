@@ -51,8 +51,7 @@ static bool can_run_guests(const struct join *join, const struct join_host *host
 {
 	const char *lacks = strstr(reply_text(host->reply, "lacks"), "libvirtd:");
 
-	if (host->was_member &&
-		join_is_quorum_node(cib_node_by_name(xmlDocGetRootElement(join->cib), host->name)))
+	if (host->was_member && join_is_quorum_node(cib_node_by_name(join->cib, host->name)))
 		return false;
 	if (!host->was_member || !host->runs_guests || !lacks)
 		return host->runs_guests;
@@ -63,11 +62,9 @@ static bool can_run_guests(const struct join *join, const struct join_host *host
 /* A VM host runs the cluster's load balancers unless there are directors. */
 static bool needs_haproxy(const struct join *join, const struct join_host *host)
 {
-	const xmlNode *cib = xmlDocGetRootElement(join->cib);
-
-	if (!cib || !host->is_new || !cib_next_of_agent(cib, balancer_agents, NULL))
+	if (!host->is_new || !cib_next_of_agent(join->cib, balancer_agents, NULL))
 		return false;
-	cib_each_node (node, cib)
+	cib_each_node (node, join->cib)
 		if (host_list_is_director(node))
 			return false;
 	return true;

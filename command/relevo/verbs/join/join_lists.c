@@ -23,6 +23,7 @@
 #include "remote/ssh.h"
 #include "verbs/join/join_future.h"
 #include "verbs/join/join_hold.h"
+#include "verbs/join/join_survey.h"
 
 #define QUERY_MS 60000
 
@@ -49,66 +50,59 @@ static bool is_joining(const struct join *join, const struct survey_node *node)
 }
 
 /* Until a VM has a list, relevo change may skip a banned host, whose definition then gets old. */
-static bool is_outdated(const struct join *join, const struct survey *survey, const char *id,
-	const struct survey_node *node)
+static bool is_outdated(const struct join *join, const char *id, const struct survey_node *node)
 {
-	const xmlNode *vm =
-		join->cib ? cib_find_primitive(xmlDocGetRootElement(join->cib), id) : NULL;
+	const xmlNode *vm = cib_find_primitive(join->cib, id);
 	const char *own, *current = NULL;
 	struct words holders;
 
 	if (!vm || !constraints_forbid(vm, node->name))
 		return false;
-	own = survey_definition(survey, node, vm);
+	own = survey_definition(node, vm);
 	holders = host_list_holders(vm);
 	if (!own || words_contain(&holders, node->name))
 		return false;
 	for (int i = 0; i < holders.count; i++) {
-		const struct survey_node *holder = survey_find(survey, holders.word[i]);
-		const char *text = holder ? survey_definition(survey, holder, vm) : NULL;
+		const struct survey_node *holder = survey_find(join->survey, holders.word[i]);
+		const char *text = holder ? survey_definition(holder, vm) : NULL;
 
-		if (text && (!current ||
-				    host_name_equal(holder->name,
-					    status_active_node(monitor_status(join->monitor), id))))
+		if (text && (!current || host_name_equal(holder->name,
+						 status_active_node(join->status, id))))
 			current = text;
 	}
 	return current ? strcmp(own, current) != 0 : holders.count > 0;
 }
 
-static bool lacks_part(
-	const struct join *join, const struct survey *survey, const xmlNode *part, const char *name)
+static bool lacks_part(const struct join *join, const xmlNode *part, const char *name)
 {
-	const struct survey_node *node = survey_find(survey, name);
+	const struct survey_node *node = survey_find(join->survey, name);
 	struct words mirrors = { 0 };
 
 	if (cib_is_agent(part, mirror_agents))
 		return survey_lacks_replica(
-			survey, name, cib_parameter(part, "drbd_resource"), false);
+			join->survey, name, cib_parameter(part, "drbd_resource"), false);
 	if (!cib_is_agent(part, guest_agents) ||
-		host_name_equal(
-			status_active_node(monitor_status(join->monitor), xml_get(part, "id")),
-			name))
+		host_name_equal(status_active_node(join->status, xml_get(part, "id")), name))
 		return false;
 	mirrors = vm_needs_mirrors(part);
 	for (int i = 0; i < mirrors.count; i++)
-		if (survey_lacks_replica(survey, name, mirrors.word[i], true))
+		if (survey_lacks_replica(join->survey, name, mirrors.word[i], true))
 			return true;
-	if (node && is_outdated(join, survey, xml_get(part, "id"), node))
+	if (node && is_outdated(join, xml_get(part, "id"), node))
 		return true;
 	return node && node->answers && !(node->host && node->host->is_new) &&
-	       *survey_definition_path(part) && !survey_definition(survey, node, part) &&
+	       *survey_definition_path(part) && !survey_definition(node, part) &&
 	       !vm_needs_other_resources(part);
 }
 
 /* The present nodes, also remote ones, that no lasting constraint bans. */
-static struct words list_allowed(
-	const struct join *join, const struct survey *survey, const xmlNode *primitive)
+static struct words list_allowed(const struct join *join, const xmlNode *primitive)
 {
 	const struct words nodes = host_list_of(primitive);
 	struct words allowed = { 0 };
 
 	for (int i = 0; i < nodes.count; i++)
-		if (!is_joining(join, survey_find(survey, nodes.word[i])))
+		if (!is_joining(join, survey_find(join->survey, nodes.word[i])))
 			words_add(&allowed, nodes.word[i]);
 	cib_each_of_agent (remote, xmlDocGetRootElement(primitive->doc), remote_agents)
 		if (!constraints_forbid(primitive, xml_get(remote, "id")))
@@ -116,24 +110,23 @@ static struct words list_allowed(
 	return allowed;
 }
 
-static struct words list_hosts(
-	const struct join *join, const struct survey *survey, const xmlNode *primitive)
+static struct words list_hosts(const struct join *join, const xmlNode *primitive)
 {
-	const struct words allowed = list_allowed(join, survey, primitive);
+	const struct words allowed = list_allowed(join, primitive);
 	struct words hosts = { 0 };
 
 	for (int i = 0; i < allowed.count; i++) {
 		bool lacks = false;
 
 		cib_each_part (part, cib_top(primitive))
-			lacks = lacks || lacks_part(join, survey, part, allowed.word[i]);
+			lacks = lacks || lacks_part(join, part, allowed.word[i]);
 		if (!lacks)
 			words_add(&hosts, allowed.word[i]);
 	}
 	if (!hosts.count)
 		hosts = allowed;
 	for (int i = 0; i < allowed.count; i++) {
-		const struct survey_node *node = survey_find(survey, allowed.word[i]);
+		const struct survey_node *node = survey_find(join->survey, allowed.word[i]);
 
 		if (node && node->is_vm_host && !words_contain(&hosts, allowed.word[i]))
 			cli_report("warning",
@@ -144,20 +137,20 @@ static struct words list_hosts(
 }
 
 /* Besides paths, a banned host needs the definition, the replicas and the shared group. */
-static bool is_prepared_for(const struct join *join, const struct survey *survey,
-	const struct new_list *list, const xmlNode *part, const struct survey_node *node)
+static bool is_prepared_for(const struct join *join, const struct new_list *list,
+	const xmlNode *part, const struct survey_node *node)
 {
 	const char *path = survey_definition_path(part), *name = guest_resource_group(part);
 	const struct host_group *own = host_find_group(&node->facts, name);
-	const struct host_group *group = survey_find_group(survey, &list->hosts, name);
+	const struct host_group *group = survey_find_group(join->survey, &list->hosts, name);
 
-	if (lacks_part(join, survey, part, node->name))
+	if (lacks_part(join, part, node->name))
 		return false;
 	if (!cib_is_agent(part, guest_agents))
 		return true;
 	if (*name && (!own || (group && !guest_is_same_group(group, own->uuid, own->wwns))))
 		return false;
-	return survey_definition(survey, node, part) ||
+	return survey_definition(node, part) ||
 	       (strncmp(path, "/etc/", 5) != 0 && vm_needs_other_resources(part));
 }
 
@@ -170,13 +163,13 @@ static void report_left_out(const struct new_list *list, const struct survey_nod
 }
 
 /* Finds the VM hosts of the resource's zone from which only the user's constraints ban it. */
-static void find_banned_hosts(const struct join *join, const struct survey *survey,
-	const xmlNode *primitive, struct new_list *list)
+static void find_banned_hosts(
+	const struct join *join, const xmlNode *primitive, struct new_list *list)
 {
 	const xmlNode *cib = xmlDocGetRootElement(primitive->doc);
 
-	for (int i = 0; i < survey->count; i++) {
-		const struct survey_node *node = &survey->node[i];
+	for (int i = 0; i < join->survey->count; i++) {
+		const struct survey_node *node = &join->survey->node[i];
 		bool is_in_zone = !list->hosts.count, is_prepared = node->answers;
 
 		for (int j = 0; j < list->hosts.count; j++)
@@ -186,8 +179,7 @@ static void find_banned_hosts(const struct join *join, const struct survey *surv
 			survey_is_banned_by_add(primitive, node->name))
 			continue;
 		cib_each_part (part, list->top)
-			is_prepared =
-				is_prepared && is_prepared_for(join, survey, list, part, node);
+			is_prepared = is_prepared && is_prepared_for(join, list, part, node);
 		if (is_prepared)
 			words_add(&list->banned, node->name);
 		else
@@ -195,13 +187,12 @@ static void find_banned_hosts(const struct join *join, const struct survey *surv
 	}
 }
 
-static bool may_run_in_whole_zone(
-	const struct join *join, const struct survey *survey, const xmlNode *vm, const char *host)
+static bool may_run_in_whole_zone(const struct join *join, const xmlNode *vm, const char *host)
 {
 	const xmlNode *cib = xmlDocGetRootElement(vm->doc);
 
-	for (int i = 0; i < survey->count; i++) {
-		const struct survey_node *node = &survey->node[i];
+	for (int i = 0; i < join->survey->count; i++) {
+		const struct survey_node *node = &join->survey->node[i];
 
 		if (node->is_vm_host && !is_joining(join, node) &&
 			join_share_zone(cib, node->name, host) &&
@@ -211,26 +202,25 @@ static bool may_run_in_whole_zone(
 	return true;
 }
 
-static void choose_kind(const struct join *join, const struct survey *survey, const xmlNode *vm,
-	struct new_list *list)
+static void choose_kind(const struct join *join, const xmlNode *vm, struct new_list *list)
 {
 	const char *definition = NULL;
 	struct vm_needs needs;
 
 	for (int i = 0; i < list->hosts.count && !definition; i++) {
-		list->source = survey_find(survey, list->hosts.word[i]);
-		definition = list->source ? survey_definition(survey, list->source, vm) : NULL;
+		list->source = survey_find(join->survey, list->hosts.word[i]);
+		definition = list->source ? survey_definition(list->source, vm) : NULL;
 	}
 	if (!definition || !vm_needs_are_checkable(vm) ||
-		!may_run_in_whole_zone(join, survey, vm, list->source->name))
+		!may_run_in_whole_zone(join, vm, list->source->name))
 		return;
 	needs = vm_needs_read(vm, definition);
 	list->is_pool = !needs.is_bound;
 	list->lacks_host = list->hosts.count == 1 && !needs.has_host_device;
 	for (int i = 0; i < needs.groups.count; i++)
-		list->is_pool &=
-			strcmp(needs.groups.word[i], guest_resource_group(vm)) == 0 ||
-			survey_group_may_be_shared(survey, &list->hosts, needs.groups.word[i]);
+		list->is_pool &= strcmp(needs.groups.word[i], guest_resource_group(vm)) == 0 ||
+				 survey_group_may_be_shared(
+					 join->survey, &list->hosts, needs.groups.word[i]);
 	list->files = needs.files;
 }
 
@@ -242,8 +232,7 @@ static void add_questions(struct words *questions, const char *kind, const struc
 
 /* The input lines of relevo_check_needs on a list's source, or on one of its banned hosts.
  */
-static struct words list_questions(
-	const struct survey *survey, const struct new_list *list, const struct survey_node *node)
+static struct words list_questions(const struct new_list *list, const struct survey_node *node)
 {
 	struct words questions = { 0 };
 
@@ -252,7 +241,7 @@ static struct words list_questions(
 	if (!words_contain(&list->banned, node->name))
 		return questions;
 	cib_each_part (vm, list->top) {
-		const char *definition = survey_definition(survey, node, vm);
+		const char *definition = survey_definition(node, vm);
 		struct vm_needs needs;
 
 		if (!cib_is_agent(vm, guest_agents) || !definition || vm_needs_other_resources(vm))
@@ -265,8 +254,8 @@ static struct words list_questions(
 }
 
 /* Returns the reply to the questions of all lists. */
-static const char *ask_node(const struct join *join, const struct survey *survey,
-	const struct survey_node *node, const struct new_list *first)
+static const char *ask_node(
+	const struct join *join, const struct survey_node *node, const struct new_list *first)
 {
 	struct host_call call = {
 		.host = node->name, .commands = shell_command("relevo_check_needs"), .input = ""
@@ -274,7 +263,7 @@ static const char *ask_node(const struct join *join, const struct survey *survey
 	struct deadline deadline = deadline_in(QUERY_MS);
 
 	for (const struct new_list *list = first; list; list = list->next) {
-		const struct words questions = list_questions(survey, list, node);
+		const struct words questions = list_questions(list, node);
 
 		for (int i = 0; i < questions.count; i++)
 			call.input = arena_printf("%s%s", call.input, questions.word[i]);
@@ -289,14 +278,14 @@ static const char *ask_node(const struct join *join, const struct survey *survey
 }
 
 /* Decides what depends on the files of a node: the kind of a list, and its banned hosts. */
-static void check_files(const struct join *join, const struct survey *survey,
-	const struct survey_node *node, struct new_list *first)
+static void check_files(
+	const struct join *join, const struct survey_node *node, struct new_list *first)
 {
-	const char *answers = ask_node(join, survey, node, first);
+	const char *answers = ask_node(join, node, first);
 	int number = 0;
 
 	for (struct new_list *list = first; list; list = list->next) {
-		const struct words questions = list_questions(survey, list, node);
+		const struct words questions = list_questions(list, node);
 		bool holds = true;
 
 		for (int i = 0; i < questions.count; i++)
@@ -313,8 +302,7 @@ static void check_files(const struct join *join, const struct survey *survey,
 	}
 }
 
-static struct new_list *find_missing_lists(
-	const struct join *join, const struct survey *survey, const xmlNode *cib)
+static struct new_list *find_missing_lists(const struct join *join, const xmlNode *cib)
 {
 	struct new_list *first = NULL, **end = &first;
 	const xmlNode *done = NULL;
@@ -330,15 +318,14 @@ static struct new_list *find_missing_lists(
 			if (cib_is_agent(part, guest_agents))
 				join_hold_vm(part);
 		*end = arena_alloc(sizeof(**end));
-		**end = (struct new_list){ .top = done,
-			.hosts = list_hosts(join, survey, primitive) };
+		**end = (struct new_list){ .top = done, .hosts = list_hosts(join, primitive) };
 		if (is_vm)
-			choose_kind(join, survey, primitive, *end);
-		find_banned_hosts(join, survey, primitive, *end);
+			choose_kind(join, primitive, *end);
+		find_banned_hosts(join, primitive, *end);
 		end = &(*end)->next;
 	}
-	for (int i = 0; i < survey->count; i++)
-		check_files(join, survey, &survey->node[i], first);
+	for (int i = 0; i < join->survey->count; i++)
+		check_files(join, &join->survey->node[i], first);
 	for (struct new_list *list = first; list; list = list->next)
 		if (!list->hosts.count) /* a list cannot be empty, and other constraints ban this
 					   one */
@@ -386,19 +373,19 @@ static void ban_replaced_host(struct join *join)
 	}
 }
 
-enum exit_code join_check_lists(struct join *join, const struct survey *survey)
+enum exit_code join_check_lists(struct join *join)
 {
 	xmlNode *cib = join->future.cib;
 	const char *disruption = NULL;
 
-	for (const struct new_list *list = find_missing_lists(join, survey, join_lasting_cib(cib));
-		list; list = list->next, lists.count++)
+	for (const struct new_list *list = find_missing_lists(join, join_lasting_cib(cib)); list;
+		list = list->next, lists.count++)
 		host_list_write(draft_section(cib, "constraints"), xml_get(list->top, "id"),
 			list->is_pool ? HOST_LIST_POOL : HOST_LIST_FIXED, &list->hosts);
 	if (lists.count)
 		disruption = lists.failure ? lists.failure
 					   : join_find_disruption(join->future.base, cib, false);
-	if (join->is_replacement && survey_find(survey, join->joining->name)->is_vm_host)
+	if (join->is_replacement && survey_find(join->survey, join->joining->name)->is_vm_host)
 		ban_replaced_host(join);
 	lists.update = draft_take_update(&join->future);
 	if (!disruption)

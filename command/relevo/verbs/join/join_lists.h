@@ -5,10 +5,9 @@
 
 #include "cli/common.h"
 #include "verbs/join/join_context.h"
-#include "verbs/join/join_survey.h"
 
 /* Finds the missing lists, and the VMs from which a replaced host is banned until it is ready. */
-enum exit_code join_check_lists(struct join *join, const struct survey *survey);
+enum exit_code join_check_lists(struct join *join);
 void join_describe_lists(void);
 
 /* The step must come before any new node starts. */

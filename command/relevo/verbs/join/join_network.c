@@ -13,6 +13,7 @@
 #include "guest/protection/second_network.h"
 #include "remote/cib_edits.h"
 #include "remote/plan.h"
+#include "verbs/join/join_survey.h"
 
 static enum network choose_network(const struct join *join)
 {
@@ -21,8 +22,7 @@ static enum network choose_network(const struct join *join)
 	if (join_options.network)
 		return strcmp(join_options.network, "lan") == 0 ? NETWORK_LAN : NETWORK_WAN;
 	if (join->watchdog.is_chosen && join->watchdog.change.wanted)
-		return join->cib ? watchdog_kept_network(xmlDocGetRootElement(join->cib))
-				 : NETWORK_WAN;
+		return watchdog_kept_network(join->cib);
 	if (join->is_new_cluster && !corosync_conf_get(join->old_conf, "totem.token", token))
 		return NETWORK_WAN;
 	return NETWORK_UNCHANGED;
@@ -42,15 +42,15 @@ char *join_fit_network(struct join *join, char *conf)
 }
 
 /* An address that is set changes only by the option, or for a host that is new or replaced. */
-enum exit_code join_check_replication(struct join *join, const struct survey *survey)
+enum exit_code join_check_replication(struct join *join)
 {
 	struct second_network network = second_network_read(join->future.cib, join->self);
 
 	network.conf = join->conf;
 	if (join_options.replication)
 		network.choice = join_options.replication;
-	for (const struct survey_node *node = survey->node; node < survey->node + survey->count;
-		node++) {
+	for (const struct survey_node *node = join->survey->node;
+		node < join->survey->node + join->survey->count; node++) {
 		const char *old =
 			second_network_recorded(cib_node_by_name(join->future.cib, node->name));
 		bool is_new = node->host && node->host->is_new;

@@ -4,13 +4,12 @@
 #define RELEVO_JOIN_NETWORK_H
 
 #include "verbs/join/join_context.h"
-#include "verbs/join/join_survey.h"
 
 /* Takes corosync.conf, and returns it with the timeouts for the network, and qnetd's heuristics. */
 char *join_fit_network(struct join *join, char *conf);
 
 /* Finds the migration addresses. Refuses a VM host that is not in the chosen network. */
-enum exit_code join_check_replication(struct join *join, const struct survey *survey);
+enum exit_code join_check_replication(struct join *join);
 
 void join_describe_network(const struct join *join);
 

@@ -13,6 +13,7 @@
 #include "remote/cib_steps.h"
 #include "verbs/join/join_future.h"
 #include "verbs/join/join_roles.h"
+#include "verbs/join/join_survey.h"
 #include "verbs/join/join_zone.h"
 
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_."
@@ -152,12 +153,12 @@ static const char *describe_node(const xmlNode *node)
 	return arena_printf("%-8s%s", xml_get(node, "uname"), text + (*text == ','));
 }
 
-static void update_nodes(struct join *join, const struct survey *survey)
+static void update_nodes(struct join *join)
 {
-	for (int i = 0; i < survey->count; i++)
-		if (update_node(join, &survey->node[i]))
-			words_add(&nodes.lines, describe_node(cib_node_by_name(
-							join->future.cib, survey->node[i].name)));
+	for (int i = 0; i < join->survey->count; i++)
+		if (update_node(join, &join->survey->node[i]))
+			words_add(&nodes.lines, describe_node(cib_node_by_name(join->future.cib,
+							join->survey->node[i].name)));
 	nodes.update = draft_take_update(&join->future);
 }
 
@@ -179,21 +180,22 @@ static const char *find_missing_utilization(const xmlNode *cib, const char *host
 }
 
 /* A pair keeps Pacemaker's default, with which the last host starts all VMs. */
-static void choose_strategy(struct join *join, const struct survey *survey)
+static void choose_strategy(struct join *join)
 {
 	const xmlNode *cib = join->future.cib;
 	const xmlNode *lasting;
 	struct cib_draft draft;
 	int count = 0;
 
-	for (int i = 0; i < survey->count; i++)
-		count += survey->node[i].is_vm_host;
+	for (int i = 0; i < join->survey->count; i++)
+		count += join->survey->node[i].is_vm_host;
 	if (count < BALANCED_LEAST_HOSTS || *cib_property(cib, "placement-strategy"))
 		return;
 	lasting = join_lasting_cib(cib);
-	for (int i = 0; i < survey->count && !nodes.unbalanced; i++)
-		if (survey->node[i].is_vm_host)
-			nodes.unbalanced = find_missing_utilization(lasting, survey->node[i].name);
+	for (int i = 0; i < join->survey->count && !nodes.unbalanced; i++)
+		if (join->survey->node[i].is_vm_host)
+			nodes.unbalanced =
+				find_missing_utilization(lasting, join->survey->node[i].name);
 	if (nodes.unbalanced)
 		return;
 	draft = draft_begin(cib);
@@ -212,10 +214,10 @@ static bool may_become_vm_host(const struct join *join, const struct survey_node
 	       !join_is_quorum_node(cib_node_by_name(join->future.cib, node->name));
 }
 
-static enum exit_code check_roles(const struct join *join, const struct survey *survey)
+static enum exit_code check_roles(const struct join *join)
 {
-	for (int i = 0; i < survey->count; i++) {
-		const struct survey_node *node = &survey->node[i];
+	for (int i = 0; i < join->survey->count; i++) {
+		const struct survey_node *node = &join->survey->node[i];
 
 		if (!node->host || !node->host->is_named || node->is_vm_host)
 			continue;
@@ -240,14 +242,14 @@ static enum exit_code check_roles(const struct join *join, const struct survey *
 	return EXIT_OK;
 }
 
-enum exit_code join_check_nodes(struct join *join, const struct survey *survey)
+enum exit_code join_check_nodes(struct join *join)
 {
 	const xmlNode *before = join->future.base;
-	enum exit_code code = check_roles(join, survey);
+	enum exit_code code = check_roles(join);
 	const char *disruption = NULL;
 
 	if (code == EXIT_OK) {
-		update_nodes(join, survey);
+		update_nodes(join);
 		code = join_check_zones(join, before);
 	}
 	if (code == EXIT_OK && nodes.changes_member)
@@ -256,7 +258,7 @@ enum exit_code join_check_nodes(struct join *join, const struct survey *survey)
 		return cli_error(0, "move VMs to other hosts first, or choose another value",
 			"nothing was done: with these settings, %s", disruption);
 	if (code == EXIT_OK)
-		choose_strategy(join, survey);
+		choose_strategy(join);
 	return code;
 }
 

@@ -5,12 +5,11 @@
 
 #include "cli/message.h"
 #include "verbs/join/join_context.h"
-#include "verbs/join/join_survey.h"
 
 enum exit_code join_check_node_options(void);
 
 /* Puts the attributes into join->future, and refuses a change that would stop a VM. */
-enum exit_code join_check_nodes(struct join *join, const struct survey *survey);
+enum exit_code join_check_nodes(struct join *join);
 void join_describe_nodes(void);
 
 /* The steps need the new nodes online. */

@@ -64,7 +64,7 @@ struct operation *join_describe_operation(struct join *join)
 		hosts->count == 1 ? hosts->word[0] : arena_printf("set-%08x", words_hash(hosts));
 	unsigned covered = find_parts() | find_resumed_parts(join);
 	struct operation *operation =
-		operation_new(join->cib, "host", key, name_topic(find_parts()));
+		operation_new(join->document, "host", key, name_topic(find_parts()));
 
 	operation->subject = join_names(join, JOIN_NAMED);
 	for (int i = 0; i < hosts->count && hosts->count > 1; i++)

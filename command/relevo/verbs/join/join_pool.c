@@ -25,6 +25,7 @@
 #include "verbs/join/join_future.h"
 #include "verbs/join/join_hold.h"
 #include "verbs/join/join_lists.h"
+#include "verbs/join/join_survey.h"
 #include "verbs/join/join_xen.h"
 
 #define QUERY_MS 60000
@@ -76,7 +77,7 @@ static const struct survey_node *find_source(
 
 	for (int i = 0; i < target->survey->count; i++) {
 		const struct survey_node *node = &target->survey->node[i];
-		const char *text = survey_definition(target->survey, node, vm), *seed;
+		const char *text = survey_definition(node, vm), *seed;
 		int rank;
 
 		if (!text || !words_contain(&holders, node->name) ||
@@ -218,7 +219,7 @@ static void require_vm(const struct join *join, struct target *target, const xml
 			path);
 		return;
 	}
-	definition = survey_definition(target->survey, source, vm);
+	definition = survey_definition(source, vm);
 	needs = vm_needs_read(vm, definition);
 	if (strpbrk(uri, " \n"))
 		uri = host_libvirt_uri(&target->node->facts);
@@ -274,7 +275,7 @@ static const xmlNode *find_vacancy(
 	if (!source || !join_is_listed(list, source->name) || target->node->host != join->joining ||
 		join_is_listed(list, target->node->name) ||
 		!join_is_in_zone(list, target->node->name) || !vm_needs_are_checkable(vm) ||
-		vm_needs_read(vm, survey_definition(target->survey, source, vm)).has_host_device)
+		vm_needs_read(vm, survey_definition(source, vm)).has_host_device)
 		return NULL;
 	return vacancy;
 }
@@ -368,14 +369,14 @@ static void check_target(struct join *join, struct target *target)
 			target->node->name, target->fixed);
 }
 
-void join_check_pool(struct join *join, const struct survey *survey)
+void join_check_pool(struct join *join)
 {
-	for (int i = 0; i < survey->count; i++) {
-		const struct survey_node *node = &survey->node[i];
+	for (int i = 0; i < join->survey->count; i++) {
+		const struct survey_node *node = &join->survey->node[i];
 
 		if (!node->host || !node->host->is_named || !node->is_vm_host)
 			continue;
-		pool.target[pool.count] = (struct target){ .survey = survey, .node = node };
+		pool.target[pool.count] = (struct target){ .survey = join->survey, .node = node };
 		check_target(join, &pool.target[pool.count++]);
 	}
 }

@@ -4,10 +4,9 @@
 #define RELEVO_JOIN_POOL_H
 
 #include "verbs/join/join_context.h"
-#include "verbs/join/join_survey.h"
 
 /* Finds what each host may run. Needs the lists and the zones in join->future. */
-void join_check_pool(struct join *join, const struct survey *survey);
+void join_check_pool(struct join *join);
 void join_describe_pool(void);
 
 /* The steps need hosts that are online and can be fenced. */

@@ -40,8 +40,7 @@ enum exit_code join_check_role_options(char *const operands[])
 
 static const xmlNode *find_member(const struct join *join, const struct join_host *host)
 {
-	return host->was_member ? cib_node_by_name(xmlDocGetRootElement(join->cib), host->name)
-				: NULL;
+	return host->was_member ? cib_node_by_name(join->cib, host->name) : NULL;
 }
 
 /* A member without any role is one whose join was interrupted. */
@@ -75,7 +74,7 @@ static enum exit_code check_local_director(struct join *join)
 		return EXIT_OK;
 	for (int i = 0; i < join->count; i++)
 		sets_up_vms |= join->host[i].is_named && join->host[i].runs_guests;
-	cib_each_node (node, xmlDocGetRootElement(join->cib))
+	cib_each_node (node, join->cib)
 		if (sets_up_vms && cib_memory(node) >= 0 &&
 			!words_contain(named, xml_get(node, "uname")))
 			return cli_error(0, arena_printf("run it on '%s'", xml_get(node, "uname")),
@@ -120,7 +119,7 @@ void join_plan_service_lists(struct join *join)
 
 	if (!join->is_replacement)
 		return;
-	served_each (service, xmlDocGetRootElement(join->cib)) {
+	served_each (service, join->cib) {
 		if (!served_has_host(&service, host))
 			continue;
 		add_entry(&xpaths, service.balancer, host);
@@ -149,7 +148,7 @@ void join_describe_services(const struct join *join)
 
 	if (!join->cib)
 		return;
-	served_each (service, xmlDocGetRootElement(join->cib))
+	served_each (service, join->cib)
 		words_add(&names, service.name);
 	if (names.count)
 		printf("Afterwards the hosts of these services are updated, and a service that gets directors moves to them: %s\n",

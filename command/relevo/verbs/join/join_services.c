@@ -117,8 +117,7 @@ static bool has_own_volumes_on_drbd(const struct join *join)
 	for (int i = 0; i < join->count; i++)
 		if (*reply_text(join->host[i].reply, "stacked"))
 			return true;
-	return join->cib &&
-	       cib_next_of_agent(xmlDocGetRootElement(join->cib), storage_agents, NULL);
+	return cib_next_of_agent(join->cib, storage_agents, NULL);
 }
 
 static void plan_vm_hosts(struct join *join)
@@ -173,7 +172,7 @@ void join_plan_health(struct join *join)
 	if (join->is_new_cluster)
 		plan_add_commands(&join->plan, join->self,
 			edit_option_if_unset("crm_config", HOST_HEALTH_PROPERTY, "true"));
-	else if (!protection_is_on(xmlDocGetRootElement(join->cib)))
+	else if (!protection_is_on(join->cib))
 		return;
 	for (const struct join_host *host = join->host; host < join->host + join->count; host++)
 		if ((host->is_named || host->is_new) && (host->runs_guests || host->is_director))

@@ -47,11 +47,10 @@ bool survey_is_banned_by_add(const xmlNode *resource, const char *node)
 }
 
 /* True if the node is set up for this VM, or may run it and is named. */
-static bool is_host_of(
-	const struct survey *survey, const struct survey_node *node, const xmlNode *vm)
+static bool is_host_of(const struct survey_node *node, const xmlNode *vm)
 {
 	bool has_certificate = has_part(node, "certificate");
-	bool has_definition = survey_definition(survey, node, vm);
+	bool has_definition = survey_definition(node, vm);
 
 	if (constraints_forbid(vm, node->name))
 		return has_certificate && has_definition &&
@@ -66,8 +65,7 @@ static bool is_host_of(
  * Earlier releases have not recorded the role of a node. A quorum node may have libvirt, and has
  * then got its certificate when another host joined. So the certificate decides only without VMs.
  */
-static bool is_vm_host(const struct join *join, const struct survey *survey,
-	const struct survey_node *node, const xmlNode *cib)
+static bool is_vm_host(const struct join *join, const struct survey_node *node, const xmlNode *cib)
 {
 	const xmlNode *entry = cib_node_by_name(cib, node->name);
 	const struct join_host *host = node->host;
@@ -82,17 +80,17 @@ static bool is_vm_host(const struct join *join, const struct survey *survey,
 	if (!survey_has_hypervisor(node))
 		return false;
 	if (host && host->is_named && !join->is_replacement &&
-		(!host->was_member || !survey->has_certificate || join_options.host_memory))
+		(!host->was_member || !join->survey->has_certificate || join_options.host_memory))
 		return true;
 	cib_each_of_agent (vm, cib, guest_agents)
-		if (is_host_of(survey, node, vm))
+		if (is_host_of(node, vm))
 			return true;
 	if (cib_next_of_agent(cib, guest_agents, NULL))
 		return false;
 	if (has_part(node, "certificate"))
 		return true;
 	return host && ((host->is_named && join->is_replacement) || host == join->local ||
-			       (host->runs_guests && !survey->has_certificate));
+			       (host->runs_guests && !join->survey->has_certificate));
 }
 
 static void list_nodes(struct survey *survey, const struct join *join)
@@ -105,6 +103,7 @@ static void list_nodes(struct survey *survey, const struct join *join)
 
 		node->name = arena_printf("%s", xml_get(entry, "uname"));
 		node->reply = "";
+		node->files = &survey->files;
 		for (int i = 0; i < join->count; i++)
 			if (host_name_equal(join->host[i].name, node->name))
 				node->host = &join->host[i];
@@ -141,8 +140,9 @@ static enum exit_code take_reply(struct survey_node *node, const struct host_cal
 	return EXIT_OK;
 }
 
-enum exit_code survey_read(struct survey *ret, const struct join *join)
+enum exit_code survey_read(struct join *join)
 {
+	struct survey *ret = arena_alloc(sizeof(*ret));
 	const xmlNode *cib = join->future.cib;
 	struct commands commands = shell_command("relevo_pool_facts");
 	struct deadline deadline = deadline_in(SURVEY_MS);
@@ -155,11 +155,11 @@ enum exit_code survey_read(struct survey *ret, const struct join *join)
 	if (cib_next_of_agent(cib, guest_agents, NULL) ||
 		cib_next_of_agent(cib, mirror_agents, NULL))
 		shell_add(&commands, "relevo_host_facts");
+	join->survey = ret;
 	list_nodes(ret, join);
 	calls = arena_alloc((size_t)ret->count * sizeof(*calls));
 	for (int i = 0; i < ret->count; i++)
-		if (ret->node[i].host ||
-			status_find_node(monitor_status(join->monitor), ret->node[i].name).online)
+		if (ret->node[i].host || status_find_node(join->status, ret->node[i].name).online)
 			calls[count++] = (struct host_call){
 				.host = ret->node[i].name, .commands = commands, .input = input
 			};
@@ -173,7 +173,7 @@ enum exit_code survey_read(struct survey *ret, const struct join *join)
 	for (int i = 0; i < ret->count; i++)
 		ret->has_certificate |= has_part(&ret->node[i], "certificate");
 	for (int i = 0; i < ret->count; i++)
-		ret->node[i].is_vm_host = is_vm_host(join, ret, &ret->node[i], lasting);
+		ret->node[i].is_vm_host = is_vm_host(join, &ret->node[i], lasting);
 	return code;
 }
 
@@ -185,27 +185,25 @@ const struct survey_node *survey_find(const struct survey *survey, const char *n
 	return NULL;
 }
 
-static const char *find_file_part(const struct survey *survey, const struct survey_node *node,
-	const xmlNode *vm, const char *kind)
+static const char *find_file_part(
+	const struct survey_node *node, const xmlNode *vm, const char *kind)
 {
 	const char *path = survey_definition_path(vm), *text = "";
 
-	for (int i = 0; i < survey->files.count; i++)
-		if (strcmp(survey->files.word[i], path) == 0)
+	for (int i = 0; i < node->files->count; i++)
+		if (strcmp(node->files->word[i], path) == 0)
 			text = reply_text(node->reply, arena_printf("%s-%d", kind, i));
 	return *text ? text : NULL;
 }
 
-const char *survey_definition(
-	const struct survey *survey, const struct survey_node *node, const xmlNode *vm)
+const char *survey_definition(const struct survey_node *node, const xmlNode *vm)
 {
-	return find_file_part(survey, node, vm, "definition");
+	return find_file_part(node, vm, "definition");
 }
 
-const char *survey_checksum(
-	const struct survey *survey, const struct survey_node *node, const xmlNode *vm)
+const char *survey_checksum(const struct survey_node *node, const xmlNode *vm)
 {
-	return find_file_part(survey, node, vm, "checksum");
+	return find_file_part(node, vm, "checksum");
 }
 
 bool survey_has_seed(const struct survey_node *node, const char *path)

@@ -12,8 +12,9 @@ struct survey_node {
 	const struct join_host *host; /* NULL if the join does not concern it otherwise */
 	bool answers;                 /* if not, nothing below is known */
 	const char *reply;
-	struct host_facts facts; /* storage only if the cluster has VMs or DRBD resources */
-	long long memory;        /* MiB */
+	const struct words *files; /* those of the survey, by whose numbers it replies */
+	struct host_facts facts;   /* storage only if the cluster has VMs or DRBD resources */
+	long long memory;          /* MiB */
 	bool is_vm_host;
 };
 
@@ -24,8 +25,11 @@ struct survey {
 	bool has_certificate; /* libvirt is set up for live migration on some node */
 };
 
-/* Queries all nodes of join->future that are online or joining. Only named hosts have to answer. */
-enum exit_code survey_read(struct survey *ret, const struct join *join);
+/*
+ * Sets join->survey. Queries all nodes of join->future that are online or joining. Only named hosts
+ * have to answer.
+ */
+enum exit_code survey_read(struct join *join);
 
 /* NULL for a remote node. */
 const struct survey_node *survey_find(const struct survey *survey, const char *name);
@@ -39,12 +43,10 @@ bool survey_is_banned_by_add(const xmlNode *resource, const char *node);
 const char *survey_definition_path(const xmlNode *vm);
 
 /* The definition that a node has for a VM, or NULL. */
-const char *survey_definition(
-	const struct survey *survey, const struct survey_node *node, const xmlNode *vm);
+const char *survey_definition(const struct survey_node *node, const xmlNode *vm);
 
 /* The line that sha256sum has printed for that definition, or NULL. */
-const char *survey_checksum(
-	const struct survey *survey, const struct survey_node *node, const xmlNode *vm);
+const char *survey_checksum(const struct survey_node *node, const xmlNode *vm);
 bool survey_has_seed(const struct survey_node *node, const char *path);
 
 /* True if DRBD's configuration shows that the node has no part in a resource, or none with data. */

@@ -24,17 +24,15 @@
 
 static bool uses_sbd_disks(const struct join *join)
 {
-	return join_options.disk ||
-	       (join->cib && fence_uses_pills(xmlDocGetRootElement(join->cib)));
+	return join_options.disk || fence_uses_pills(join->cib);
 }
 
 /* pacemaker-remoted exits on a node without sbd, unless a fence_watchdog device leaves it out. */
 static const char *find_remote_node(const struct join *join)
 {
-	const xmlNode *cib = xmlDocGetRootElement(join->cib), *resource = NULL;
 	const char *name = NULL;
 
-	while (cib && (resource = cib_next_primitive(cib, resource))) {
+	cib_each_primitive (resource, join->cib) {
 		if (cib_is_agent(resource, watchdog_agents))
 			return NULL;
 		if (cib_is_agent(resource, remote_agents))
@@ -55,9 +53,7 @@ static bool has_third_vote(const struct join *join)
 /* True if Corosync on the joining host is a member, even if its Pacemaker is stopped. */
 static bool is_corosync_member(const struct join *join)
 {
-	return cib_node_has_state(
-		history_node(xmlDocGetRootElement(join->cib), join->joining->name), "in_ccm",
-		"true");
+	return cib_node_has_state(history_node(join->cib, join->joining->name), "in_ccm", "true");
 }
 
 static bool prompt_for_watchdog(void)
@@ -100,9 +96,9 @@ static enum exit_code check_options(const struct join *join)
 enum exit_code join_choose_watchdog(struct join *join)
 {
 	struct join_watchdog *state = &join->watchdog;
-	long pending = join->cib ? watchdog_pending(xmlDocGetRootElement(join->cib)) : -1;
+	long pending = watchdog_pending(join->cib);
 	bool may_ask = !plan_options.yes && !plan_options.print && isatty(STDIN_FILENO);
-	bool is_on = join->cib && fence_is_diskless(xmlDocGetRootElement(join->cib));
+	bool is_on = fence_is_diskless(join->cib);
 	enum exit_code code = check_options(join);
 
 	if (code != EXIT_OK || uses_sbd_disks(join))
@@ -123,7 +119,7 @@ enum exit_code join_choose_watchdog(struct join *join)
 		/* A new fence device changes the levels, and every node needs its password. */
 		state->change.wanted = is_on;
 		state->is_chosen = is_on && (join_options.bmc || join_options.fence) &&
-				   watchdog_levels_exist(xmlDocGetRootElement(join->cib));
+				   watchdog_levels_exist(join->cib);
 		if (is_on && join_options.network)
 			state->is_chosen = true;
 	}
@@ -163,16 +159,14 @@ char *join_adjust_corosync_conf(struct join *join, char *conf)
 	if (!state->is_chosen)
 		return conf;
 	if (!seconds)
-		seconds = join->cib ? watchdog_kept_timeout(xmlDocGetRootElement(join->cib))
-				    : WATCHDOG_LEAST_S;
+		seconds = watchdog_kept_timeout(join->cib);
 	change->timeouts = cluster_timeouts(NETWORK_UNCHANGED, seconds, conf);
 	if (state->was_on && watchdog_needs_quorumd(join->old_conf) &&
 		!watchdog_needs_quorumd(conf))
 		conf = corosync_conf_set(conf, "quorum.wait_for_all", NULL);
 	if (change->wanted)
 		conf = watchdog_add_to_corosync(conf, &change->timeouts);
-	else if (state->was_on || join->is_new_cluster ||
-		 watchdog_pending(xmlDocGetRootElement(join->cib)) >= 0)
+	else if (state->was_on || join->is_new_cluster || watchdog_pending(join->cib) >= 0)
 		conf = watchdog_remove_from_corosync(conf);
 	state->changes_corosync = strcmp(before, conf) != 0;
 	return conf;
@@ -238,7 +232,7 @@ static bool runs_as_wanted(struct join *join, const struct join_host *host)
 static bool can_limit_agents(const struct join *join)
 {
 	if (join->cib)
-		return fence_is_pacemaker_since(xmlDocGetRootElement(join->cib), PACEMAKER_2_1_6);
+		return fence_is_pacemaker_since(join->cib, PACEMAKER_2_1_6);
 	for (int i = 0; i < join->count; i++)
 		if (join->host[i].is_node &&
 			strverscmp(join_host_fact(&join->host[i], "features"), PACEMAKER_2_1_6) < 0)
@@ -257,8 +251,7 @@ enum exit_code join_check_watchdog(struct join *join)
 	state->change.hosts = join_names(join, JOIN_NODES);
 	state->restarts =
 		state->is_chosen && !join->is_new_cluster &&
-		(state->changes_corosync ||
-			watchdog_pending(xmlDocGetRootElement(join->cib)) >= 0 ||
+		(state->changes_corosync || watchdog_pending(join->cib) >= 0 ||
 			(state->was_on && (!wanted || join->changes_votes || join->is_resumed)));
 	for (int i = 0; i < join->count && code == EXIT_OK; i++) {
 		const struct join_host *host = &join->host[i];
@@ -280,7 +273,7 @@ enum exit_code join_check_watchdog(struct join *join)
 				host->name);
 	}
 	if (code == EXIT_OK && state->restarts)
-		code = watchdog_check_maintenance(xmlDocGetRootElement(join->cib));
+		code = watchdog_check_maintenance(join->cib);
 	return code;
 }
 
@@ -364,8 +357,7 @@ enum exit_code join_plan_watchdog_after(struct join *join)
 		watchdog_plan_resume(&join->plan, &state->change);
 	if (state->is_chosen && state->change.wanted)
 		code = watchdog_plan_arm(&join->plan, &state->change, cib);
-	else if (state->change.wanted && join_adds_devices() &&
-		 watchdog_levels_exist(xmlDocGetRootElement(join->cib)))
+	else if (state->change.wanted && join_adds_devices() && watchdog_levels_exist(join->cib))
 		code = watchdog_plan_levels(&join->plan, cib);
 	if (state->restarts)
 		watchdog_plan_end(&join->plan);

@@ -23,13 +23,12 @@ static void warn_of_difference(const struct survey_node *node, const struct surv
 			node->name, other->name);
 }
 
-static enum exit_code check_host(
-	const struct join *join, const struct survey *survey, const struct survey_node *node)
+static enum exit_code check_host(const struct join *join, const struct survey_node *node)
 {
 	const struct survey_node *first = NULL;
 
-	for (const struct survey_node *other = survey->node; other < survey->node + survey->count;
-		other++) {
+	for (const struct survey_node *other = join->survey->node;
+		other < join->survey->node + join->survey->count; other++) {
 		if (other == node || !other->is_vm_host || !other->answers ||
 			!join_share_zone(join->future.cib, node->name, other->name))
 			continue;
@@ -49,15 +48,15 @@ static enum exit_code check_host(
 	return EXIT_OK;
 }
 
-enum exit_code join_check_hypervisors(const struct join *join, const struct survey *survey)
+enum exit_code join_check_hypervisors(const struct join *join)
 {
 	enum exit_code code = EXIT_OK;
 
-	for (int i = 0; i < survey->count && code == EXIT_OK; i++) {
-		const struct survey_node *node = &survey->node[i];
+	for (int i = 0; i < join->survey->count && code == EXIT_OK; i++) {
+		const struct survey_node *node = &join->survey->node[i];
 
 		if (is_set_up(node) && (node->host->is_named || node->host->is_new))
-			code = check_host(join, survey, node);
+			code = check_host(join, node);
 	}
 	return code;
 }
@@ -94,9 +93,9 @@ void join_describe_xen(const struct survey *survey)
 			words_join(&hosts, " "));
 }
 
-void join_plan_xen(struct join *join, const struct survey *survey)
+void join_plan_xen(struct join *join)
 {
-	const struct words hosts = list_xen_hosts(survey);
+	const struct words hosts = list_xen_hosts(join->survey);
 
 	if (!hosts.count)
 		return;

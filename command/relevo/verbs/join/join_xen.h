@@ -8,12 +8,12 @@
 #include "verbs/join/join_survey.h"
 
 /* Refuses a host that should have booted Xen, and warns of other differences between the hosts. */
-enum exit_code join_check_hypervisors(const struct join *join, const struct survey *survey);
+enum exit_code join_check_hypervisors(const struct join *join);
 
 /* Why a node has the wrong hypervisor for a VM, or NULL. */
 const char *join_find_wrong_hypervisor(const struct survey_node *node, const xmlNode *vm);
 
 void join_describe_xen(const struct survey *survey);
-void join_plan_xen(struct join *join, const struct survey *survey);
+void join_plan_xen(struct join *join);
 
 #endif

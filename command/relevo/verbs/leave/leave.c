@@ -64,9 +64,9 @@ struct shared_resources {
 struct leave {
 	const char *name;
 	const char *self;
-	xmlDoc *cib, *monitor;
-	char *conf;            /* this host's corosync.conf */
-	const char *remaining; /* the remaining hosts, "a c" */
+	const xmlNode *cib, *status; /* <cib>, and the status of crm_mon */
+	char *conf;                  /* this host's corosync.conf */
+	const char *remaining;       /* the remaining hosts, "a c" */
 	const char *host[PLAN_HOSTS];
 	struct shared_resources shared[PLAN_HOSTS];
 	int count;
@@ -144,7 +144,7 @@ static bool is_qnetd_host(const struct leave *leave)
 
 static void begin_operation(struct leave *leave)
 {
-	leave->plan.operation = operation_new(leave->cib, "host", leave->name, NULL);
+	leave->plan.operation = operation_new(leave->cib->doc, "host", leave->name, NULL);
 	operation_supersede_all(leave->plan.operation, "host", leave->name);
 }
 
@@ -172,17 +172,16 @@ static enum exit_code find_remaining_hosts(struct leave *leave)
 {
 	struct corosync_node nodes[PLAN_HOSTS];
 	int count = corosync_conf_hosts(leave->conf, nodes, PLAN_HOSTS);
-	const xmlNode *status = monitor_status(leave->monitor);
 	struct words names = { 0 };
 	struct node_status node;
 	bool known;
 
-	corosync_nodes_name(nodes, count, leave->cib);
+	corosync_nodes_name(nodes, count, leave->cib->doc);
 	for (int i = 0; i < count; i++)
 		words_add(&names, arena_printf("%s", nodes[i].name));
 	if (spell_host(leave, &names) != EXIT_OK)
 		return EXIT_REFUSED;
-	node = status_find_node(status, leave->name);
+	node = status_find_node(leave->status, leave->name);
 	if (node.element)
 		leave->name = node.name;
 	leave->online = node.online;
@@ -194,8 +193,7 @@ static enum exit_code find_remaining_hosts(struct leave *leave)
 	for (int i = 0; i < count; i++)
 		known = known || host_name_equal(nodes[i].name, leave->name);
 	leave->is_removed =
-		!known && (leave->plan.operation->is_repeated ||
-				  watchdog_pending(xmlDocGetRootElement(leave->cib)) >= 0);
+		!known && (leave->plan.operation->is_repeated || watchdog_pending(leave->cib) >= 0);
 	if (!known && !leave->is_removed && host_require(&names, leave->name) < 0)
 		return EXIT_REFUSED;
 	for (int i = 0; i < count; i++) {
@@ -208,7 +206,7 @@ static enum exit_code find_remaining_hosts(struct leave *leave)
 				leave->name = leave->corosync_node.name;
 			continue;
 		}
-		if (!status_find_node(status, nodes[i].name).online)
+		if (!status_find_node(leave->status, nodes[i].name).online)
 			return cli_error(0, "start it, or remove it first",
 				"nothing was done: '%s' is off, and would keep the old configuration",
 				nodes[i].name);
@@ -224,7 +222,6 @@ static enum exit_code find_remaining_hosts(struct leave *leave)
 /* Refuses while the host runs a resource other than a clone, or if one could run nowhere else. */
 static enum exit_code check_services(struct leave *leave)
 {
-	const xmlNode *cib = xmlDocGetRootElement(leave->cib);
 	struct service_moves services;
 	char why[REASON_MAX];
 	xmlDoc *reply;
@@ -234,7 +231,7 @@ static enum exit_code check_services(struct leave *leave)
 	service_moves_begin(reply, &services);
 	for (int i = 0; i < services.count; i++) {
 		const struct service_move *service = &services.each[i];
-		const xmlNode *primitive = cib_find_primitive(cib, service->id);
+		const xmlNode *primitive = cib_find_primitive(leave->cib, service->id);
 		bool has_other_node = !primitive;
 
 		if (service->kind == MOVE_CLONE || words_contain(&leave->local_vms, service->id))
@@ -272,7 +269,7 @@ static bool is_leaving(const struct leave *leave, const xmlNode *replica)
  */
 static enum exit_code check_fence_constraint(struct leave *leave, const char *mirror)
 {
-	const xmlNode *primitive = cib_find_mirror(xmlDocGetRootElement(leave->cib), mirror);
+	const xmlNode *primitive = cib_find_mirror(leave->cib, mirror);
 	const xmlNode *constraint;
 	const char *id;
 
@@ -347,7 +344,7 @@ static enum exit_code prove_remaining(
 {
 	const struct replica_request request = { .purpose = REPLICA_LEAVE,
 		.subject = leave->name,
-		.cib = xmlDocGetRootElement(leave->cib),
+		.cib = leave->cib,
 		.resources = leave->shared[host].names,
 		.kept = leave->host[host],
 		.facts = facts,
@@ -363,7 +360,7 @@ static enum exit_code check_mirrors(struct leave *leave)
 	struct host_facts *facts = arena_alloc(PLAN_HOSTS * sizeof(*facts));
 	enum exit_code code = host_facts_read(facts, leave->self, leave->host, leave->count);
 
-	cib_each_of_agent (mirror, xmlDocGetRootElement(leave->cib), mirror_agents)
+	cib_each_of_agent (mirror, leave->cib, mirror_agents)
 		if (code == EXIT_OK && constraints_allow(mirror, leave->name))
 			code = drbd_check_configured(mirror, facts, leave->count);
 	for (int i = 0; i < leave->count && code == EXIT_OK; i++) {
@@ -381,14 +378,14 @@ static enum exit_code check_conflicts(const struct leave *leave)
 	struct intent intent = { .kind = INTENT_LEAVE };
 
 	words_add(&intent.nodes, leave->name);
-	return conflicts_check(xmlDocGetRootElement(leave->cib), &intent, NULL);
+	return conflicts_check(leave->cib, &intent, NULL);
 }
 
 /* Refuses if the remaining hosts would lose a service, their quorum, or data. */
 static enum exit_code check_cluster(struct leave *leave)
 {
 	struct preflight preflight = { 0 };
-	struct node_status node = status_find_node(monitor_status(leave->monitor), leave->name);
+	struct node_status node = status_find_node(leave->status, leave->name);
 
 	if (leave->is_qnetd)
 		return EXIT_OK;
@@ -404,7 +401,7 @@ static enum exit_code check_cluster(struct leave *leave)
 		return EXIT_REFUSED;
 	if (leave->online)
 		preflight_query_quorum(
-			leave->cib, (const char *[]){ leave->name, NULL }, &preflight);
+			leave->cib->doc, (const char *[]){ leave->name, NULL }, &preflight);
 	if (preflight_conclude(&preflight, stdout) != EXIT_OK)
 		return EXIT_REFUSED;
 	if (leave_check_lists(leave->cib, leave->name) != EXIT_OK)
@@ -470,8 +467,8 @@ static const char *write_corosync_conf(struct leave *leave)
 		conf = corosync_conf_remove_number(conf, leave->corosync_node.number);
 	if (leave->count == 1 || leave->is_qnetd)
 		conf = corosync_conf_cut(conf, "quorum.device");
-	leave->watchdog.timeouts = cluster_timeouts(
-		NETWORK_UNCHANGED, watchdog_kept_timeout(xmlDocGetRootElement(leave->cib)), conf);
+	leave->watchdog.timeouts =
+		cluster_timeouts(NETWORK_UNCHANGED, watchdog_kept_timeout(leave->cib), conf);
 	if (leave->watchdog.wanted)
 		conf = watchdog_add_to_corosync(conf, &leave->watchdog.timeouts);
 	return arena_own(corosync_conf_finish(conf));
@@ -483,7 +480,7 @@ static const char *write_corosync_conf(struct leave *leave)
  */
 static enum exit_code check_watchdog(struct leave *leave)
 {
-	const xmlNode *cib = xmlDocGetRootElement(leave->cib);
+	const xmlNode *cib = leave->cib;
 	long pending = watchdog_pending(cib);
 
 	leave->has_watchdog = pending >= 0 || fence_is_diskless(cib);
@@ -496,7 +493,7 @@ static enum exit_code check_watchdog(struct leave *leave)
 		return cli_error(0, "add another quorum node or device first, or add --no-watchdog",
 			"nothing was done: without '%s', watchdog fencing would reset one host whenever the other is off",
 			leave->name);
-	watchdog_levels_remove(leave->cib); /* as the CIB will be by then */
+	watchdog_levels_remove(leave->cib->doc); /* as the CIB will be by then */
 	for (int i = 0; i < leave->count && !leave->watchdog.wanted; i++) {
 		struct fence_prospect answer = fence_forecast(&(struct fence_scenario){
 			.cib = cib, .node = leave->host[i], .leaving = leave->name });
@@ -531,7 +528,7 @@ static void plan_leaving_host(struct leave *leave)
 		return;
 	add_step(leave, leave->name, shell_command("relevo_forget_cluster"))->title =
 		"removing it from Corosync";
-	served_each (service, xmlDocGetRootElement(leave->cib))
+	served_each (service, leave->cib)
 		add_step(leave, leave->name,
 			shell_command(
 				"relevo_unless_shared relevo_remove_certificates " SERVED_CERTIFICATE,
@@ -635,11 +632,9 @@ static bool fences_only(const struct leave *leave, const xmlNode *device, const 
 /* Of two remaining hosts, the one that should win the fencing race: a VM host beats a director. */
 static const char *find_favoured_host(const struct leave *leave)
 {
-	const xmlNode *cib = xmlDocGetRootElement(leave->cib);
-
 	for (int i = 0; i < leave->count && leave->count == 2; i++)
-		if (host_list_is_director(cib_node_by_name(cib, leave->host[i])) &&
-			host_list_may_have_vms(cib, leave->host[!i]))
+		if (host_list_is_director(cib_node_by_name(leave->cib, leave->host[i])) &&
+			host_list_may_have_vms(leave->cib, leave->host[!i]))
 			return leave->host[!i];
 	return leave->active_site ? leave->active_site : leave->self;
 }
@@ -650,7 +645,7 @@ static const char *find_favoured_host(const struct leave *leave)
  */
 static void plan_fencing_delay(struct leave *leave)
 {
-	const xmlNode *cib = xmlDocGetRootElement(leave->cib), *device = NULL, *found = NULL;
+	const xmlNode *cib = leave->cib, *device = NULL, *found = NULL;
 	const char *site = find_favoured_host(leave);
 	bool is_exclusive;
 
@@ -679,7 +674,7 @@ static void plan_fencing_delay(struct leave *leave)
  */
 static bool plan_fence_devices(struct leave *leave)
 {
-	const xmlNode *cib = xmlDocGetRootElement(leave->cib), *device = NULL;
+	const xmlNode *cib = leave->cib, *device = NULL;
 	struct words ids = leave_list_local_vms(leave->cib, leave->name);
 	struct cib_draft draft = draft_begin(cib);
 
@@ -711,7 +706,7 @@ static void plan_constraints(struct leave *leave)
 
 	if (vacancies)
 		plan_commit_update(&leave->plan, vacancies, NULL)->no_rollback = true;
-	if (activities_drained(leave->cib))
+	if (activities_drained(leave->cib->doc))
 		words_add(&xpaths, "//constraints/*[starts-with(@id,'" DRAIN_PREFIX "')]");
 	words_add(&xpaths, host_list_xpath(name));
 	words_add(&xpaths, arena_printf("//constraints/*[@node='%s']", name));
@@ -727,13 +722,11 @@ static void plan_constraints(struct leave *leave)
 /* Sets watchdog fencing up for the hosts that stay, or finishes its removal. */
 static bool plan_watchdog(struct leave *leave)
 {
-	xmlNode *cib = xmlDocGetRootElement(leave->cib);
-
 	if (!leave->has_watchdog)
 		return true;
 	watchdog_plan_resume(&leave->plan, &leave->watchdog);
 	if (leave->watchdog.wanted &&
-		watchdog_plan_arm(&leave->plan, &leave->watchdog, cib) != EXIT_OK)
+		watchdog_plan_arm(&leave->plan, &leave->watchdog, leave->cib) != EXIT_OK)
 		return false;
 	watchdog_plan_end(&leave->plan);
 	return true;
@@ -742,7 +735,7 @@ static bool plan_watchdog(struct leave *leave)
 /* Pacemaker starts nothing while fencing is enabled and it has no fence device or watchdog. */
 static bool leaves_last_host_unfenced(const struct leave *leave)
 {
-	const xmlNode *cib = xmlDocGetRootElement(leave->cib), *device = NULL;
+	const xmlNode *cib = leave->cib, *device = NULL;
 
 	while ((device = fence_device_next(cib, device)))
 		if (!fences_only(leave, device, leave->name))
@@ -753,10 +746,8 @@ static bool leaves_last_host_unfenced(const struct leave *leave)
 /* Reports why the last host cannot go on without fencing, and returns false then. */
 static bool check_last_host(const struct leave *leave)
 {
-	const xmlNode *cib = xmlDocGetRootElement(leave->cib);
-
-	if (leave->is_qnetd || !leaves_last_host_unfenced(leave) || !cib_fences_nodes(cib) ||
-		!cluster_fails_over_elsewhere(cib))
+	if (leave->is_qnetd || !leaves_last_host_unfenced(leave) || !cib_fences_nodes(leave->cib) ||
+		!cluster_fails_over_elsewhere(leave->cib))
 		return true;
 	cli_error(0, "first add a fence device for it",
 		"nothing was done: '%s' would have no fence device, and needs one because of a ticket or a remote node",
@@ -769,7 +760,7 @@ static void plan_removal(struct leave *leave)
 	const char *name = leave->name;
 
 	if (leaves_last_host_unfenced(leave))
-		add_step(leave, leave->self, plan_set_fencing(leave->cib, false));
+		add_step(leave, leave->self, plan_set_fencing(leave->cib->doc, false));
 	plan_constraints(leave);
 	add_step(leave, leave->remaining,
 		shell_command("relevo_remove_unused_password /etc/relevo/bmc-%s", name));
@@ -834,8 +825,12 @@ static void describe_plan(const struct leave *leave)
 
 static enum exit_code read_cluster(struct leave *leave)
 {
-	if (!session_read(&leave->cib, &leave->monitor))
+	xmlDoc *cib, *monitor;
+
+	if (!session_read(&cib, &monitor))
 		return session_refuse();
+	leave->cib = xmlDocGetRootElement(cib);
+	leave->status = monitor_status(monitor);
 	leave->self = session_self();
 	leave->conf = corosync_conf_load();
 	return leave->conf ? EXIT_OK : cli_error(errno, NULL, "cannot read '" COROSYNC_CONF "'");

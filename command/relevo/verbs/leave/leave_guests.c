@@ -24,24 +24,24 @@ static int count_entries(const xmlNode *list, const char *host, bool is_named)
 	return count;
 }
 
-struct words leave_list_local_vms(const xmlDoc *cib, const char *host)
+struct words leave_list_local_vms(const xmlNode *cib, const char *host)
 {
 	struct words ids = { 0 };
 
-	cib_each_of_agent (vm, xmlDocGetRootElement(cib), guest_agents)
+	cib_each_of_agent (vm, cib, guest_agents)
 		if (allow_list_local_host(vm) && host_name_equal(allow_list_local_host(vm), host))
 			words_add(&ids, xml_get(vm, "id"));
 	return ids;
 }
 
-enum exit_code leave_check_lists(const xmlDoc *cib, const char *host)
+enum exit_code leave_check_lists(const xmlNode *cib, const char *host)
 {
-	cib_each_primitive (primitive, xmlDocGetRootElement(cib)) {
+	cib_each_primitive (primitive, cib) {
 		const xmlNode *list = host_list_find(primitive);
 		const char *name = xml_get(list, "rsc");
 		struct served service;
 
-		if (served_find_by_member(xmlDocGetRootElement(cib), name, &service))
+		if (served_find_by_member(cib, name, &service))
 			name = service.name;
 		if (count_entries(list, host, true) && !count_entries(list, host, false) &&
 			!allow_list_local_host(primitive))
@@ -52,13 +52,13 @@ enum exit_code leave_check_lists(const xmlDoc *cib, const char *host)
 	return EXIT_OK;
 }
 
-const char *leave_write_vacancies(const xmlDoc *cib, const char *host)
+const char *leave_write_vacancies(const xmlNode *cib, const char *host)
 {
 	struct cib_draft draft = draft_begin(NULL);
 	struct words vacancy = { 0 }, done = { 0 };
 
 	words_add(&vacancy, host_vacancy_name(host));
-	cib_each_of_agent (vm, xmlDocGetRootElement(cib), guest_agents) {
+	cib_each_of_agent (vm, cib, guest_agents) {
 		const xmlNode *list = host_list_find(vm);
 		const char *id = xml_get(list, "rsc");
 
@@ -104,9 +104,9 @@ static void describe_single_hosts(const xmlNode *cib, const char *leaving)
 	}
 }
 
-void leave_describe_guests(xmlDoc *cib, const char *host)
+void leave_describe_guests(const xmlNode *cib, const char *host)
 {
-	xmlNode *before = draft_begin(xmlDocGetRootElement(cib)).cib, *after;
+	xmlNode *before = draft_begin(cib).cib, *after;
 	struct capacity_change change;
 
 	remove_by_id_prefix(draft_section(before, "constraints"), DRAIN_PREFIX);
