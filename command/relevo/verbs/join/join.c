@@ -7,11 +7,11 @@
 
 #include "balancing/service_follow.h"
 #include "base/file.h"
-#include "base/value.h"
 #include "cib/corosync_conf.h"
 #include "cib/fence_devices.h"
 #include "cli/common.h"
 #include "cli/subcommand.h"
+#include "cluster/activities/operation_state.h"
 #include "cluster/constraints.h"
 #include "cluster/host_lookup.h"
 #include "cluster/node_status.h"
@@ -207,7 +207,6 @@ static bool has_marker(const struct join *join, const char *marker)
 /* Finds this host's name and cluster. The distribution's default corosync.conf is no cluster. */
 static void read_local_conf(struct join *join)
 {
-	struct corosync_node hosts[PLAN_HOSTS];
 	struct prefix prefix;
 	struct utsname host;
 	int count;
@@ -217,14 +216,18 @@ static void read_local_conf(struct join *join)
 	join->changes_network = has_marker(join, JOIN_MARKER_NETWORK);
 	if (join->changes_network)
 		join->old_conf += strlen(JOIN_MARKER_NETWORK);
-	count = corosync_conf_hosts(join->old_conf, hosts, PLAN_HOSTS);
-	join->is_resumed =
-		strncmp(join->old_conf, JOIN_MARKER_ADDED, strlen(JOIN_MARKER_ADDED) - 1) == 0;
-	join->is_new_cluster =
-		has_marker(join, JOIN_MARKER_NEW) || count == 0 ||
-		(prefix_parse(hosts[0].address[0], &prefix) == 0 && prefix_loopback(&prefix));
+	count = corosync_conf_hosts(join->old_conf, join->member, PLAN_HOSTS);
+	join->is_resumed = corosync_conf_is_unfinished(join->old_conf);
+	join->is_new_cluster = has_marker(join, JOIN_MARKER_NEW) || count == 0 ||
+			       (prefix_parse(join->member[0].address[0], &prefix) == 0 &&
+				       prefix_loopback(&prefix));
 	if (!join->is_new_cluster) {
 		join->self = session_self();
+		join->members = count;
+		if (has_marker(join, JOIN_MARKER_ADDED))
+			join->added = *words_split(arena_printf("%.*s",
+				(int)(strcspn(join->old_conf, "\n") - strlen(JOIN_MARKER_ADDED)),
+				join->old_conf + strlen(JOIN_MARKER_ADDED)));
 		return;
 	}
 	uname(&host);
@@ -243,63 +246,45 @@ static struct join_host *add_host(struct join *join, const char *name)
 	return host;
 }
 
-static bool has_host(const struct corosync_node nodes[], int count, const char *name)
+static void mark_as_member(struct join_host *host, const struct corosync_node *member)
 {
-	for (int i = 0; i < count; i++)
-		if (host_name_equal(nodes[i].name, name))
-			return true;
-	return false;
-}
-
-/* The size of the cluster afterwards. `nodes` are the first `count` of those that it has now. */
-static int count_future_nodes(
-	const struct join *join, const struct corosync_node nodes[], int count)
-{
-	int total = count ? corosync_conf_count(join->old_conf) : 0;
-
-	if (total > count)
-		return total;
-	for (int i = 0; i < join->count; i++)
-		total += join->host[i].is_node && !has_host(nodes, count, join->host[i].name);
-	return total;
+	host->name = member->name; /* as the cluster spells it */
+	host->corosync = *member;
+	host->was_member = true;
 }
 
 /* Adds the existing nodes. Nodes that were not named matter only if the configuration changes. */
 static enum exit_code add_existing_nodes(struct join *join)
 {
-	struct corosync_node nodes[PLAN_HOSTS];
-	int count =
-		join->is_new_cluster ? 0 : corosync_conf_hosts(join->old_conf, nodes, PLAN_HOSTS);
-	bool had_qdevice = count && corosync_conf_has_qdevice(join->old_conf), grows;
+	bool had_qdevice = join->members && corosync_conf_has_qdevice(join->old_conf), grows;
 
-	corosync_nodes_name(nodes, count, join->document);
-	for (int i = 0; i < count; i++)
-		if (!*nodes[i].name)
+	corosync_nodes_name(join->member, join->members, join->document);
+	for (int i = 0; i < join->members; i++) {
+		struct join_host *host = join_find_host(join, join->member[i].name);
+
+		if (!*join->member[i].name)
 			return cli_error(0,
 				"give each node there a name and a nodeid, on all hosts",
 				"nothing was done: '" COROSYNC_CONF "' does not name its nodes");
-	if (plan_check_hosts(count_future_nodes(join, nodes, count)) != EXIT_OK)
+		if (host)
+			mark_as_member(host, &join->member[i]);
+	}
+	if (plan_check_hosts(join_count_nodes(join)) != EXIT_OK)
 		return EXIT_REFUSED;
 	join->has_qnetd = join->by_qnetd || had_qdevice;
 	grows = join->is_resumed || (join->by_qnetd && !had_qdevice) ||
-		count_future_nodes(join, nodes, count) > count;
-	for (int i = 0; i < count; i++) {
-		struct join_host *host = join->host, *end = host + join->count;
+		join_count_nodes(join) > join->members;
+	if (!grows && !join->watchdog.is_chosen && !join_options.network && !join->changes_network)
+		return EXIT_OK;
+	for (int i = 0; i < join->members; i++) {
+		struct join_host *host;
 
-		while (host < end && !host_name_equal(host->name, nodes[i].name))
-			host++;
-		if (host == end && !grows && !join->watchdog.is_chosen && !join_options.network &&
-			!join->changes_network)
+		if (join_find_host(join, join->member[i].name))
 			continue;
-
-		if (host == end) {
-			host = add_host(join, arena_printf("%s", nodes[i].name));
-			host->runs_guests =
-				grows; /* a change of the watchdog alone sets up nothing for VMs */
-		}
-		host->name = arena_printf("%s", nodes[i].name); /* as the cluster spells it */
-		host->corosync = nodes[i];
-		host->was_member = true;
+		host = add_host(join, join->member[i].name);
+		host->runs_guests =
+			grows; /* a change of the watchdog alone sets up nothing for VMs */
+		mark_as_member(host, &join->member[i]);
 	}
 	return EXIT_OK;
 }
@@ -307,14 +292,9 @@ static enum exit_code add_existing_nodes(struct join *join)
 /* True if an interrupted run was adding this host. */
 static bool was_added(const struct join *join, const char *name)
 {
-	size_t length = strlen(JOIN_MARKER_ADDED);
-	auto_free char *names = NULL;
-
-	if (!join->is_resumed || join->is_new_cluster ||
-		cib_find_primitive(join->cib, arena_printf("fence-%s", name)))
-		return false; /* its fence device is the last step */
-	names = strndup(join->old_conf + length, strcspn(join->old_conf + length, "\n"));
-	return value_has_word(names, name, strlen(name));
+	/* Its fence device is the last step. */
+	return words_contain(&join->added, name) &&
+	       !cib_find_primitive(join->cib, arena_printf("fence-%s", name));
 }
 
 static enum exit_code read_cluster(struct join *join)
@@ -335,6 +315,7 @@ static enum exit_code check_membership(struct join *join)
 	for (int i = 0; i < join->count; i++) {
 		struct join_host *host = &join->host[i];
 		struct node_status node = status_find_node(join->status, host->name);
+		bool is_one_of_several;
 
 		if (host == join->local && !node.online)
 			return cli_error(0, "run it again when crm_mon -1 shows it online",
@@ -343,17 +324,14 @@ static enum exit_code check_membership(struct join *join)
 		host->is_new = host->is_node && !node.online;
 		if (!host->is_new || !host->was_member || was_added(join, host->name))
 			continue;
-		if (host->is_named && words_split(join_names(join, JOIN_NAMED))->count > 1)
+		is_one_of_several =
+			host->is_named && words_split(join_names(join, JOIN_NAMED))->count > 1;
+		if (is_one_of_several || host != join->joining)
 			return cli_error(0,
 				arena_printf(
-					"start it; if it was reinstalled, first run relevo join %s alone",
-					host->name),
-				"nothing was done: '%s' is off, and part of the cluster",
-				host->name);
-		if (host != join->joining)
-			return cli_error(0,
-				arena_printf(
-					"start it; if it was reinstalled, relevo join %s adds it again",
+					is_one_of_several
+						? "start it; if it was reinstalled, first run relevo join %s alone"
+						: "start it; if it was reinstalled, relevo join %s adds it again",
 					host->name),
 				"nothing was done: '%s' is off, and part of the cluster",
 				host->name);
@@ -576,12 +554,12 @@ static enum exit_code check_new_name(const struct join *join, const char *name)
 			"give the host name alone, without a user");
 	if (strchr(name, ','))
 		return cli_error(0, "separate hosts by spaces", "'%s' is not a host name", name);
-	for (int i = 0; i < join->count; i++)
-		if (host_name_equal(join->host[i].name, name))
-			return i ? cli_error(0, "name each host once", "'%s' is named twice", name)
-				 : cli_error(0,
-					   "run it on a cluster node, or on the first host of a new cluster",
-					   "'%s' cannot join itself", name);
+	if (host_name_equal(name, join->self))
+		return cli_error(0,
+			"run it on a cluster node, or on the first host of a new cluster",
+			"'%s' cannot join itself", name);
+	if (join_find_host(join, name))
+		return cli_error(0, "name each host once", "'%s' is named twice", name);
 	return EXIT_OK;
 }
 
@@ -596,15 +574,12 @@ static const char *ask_uname(const struct join *join, const char *host)
  */
 static const char *spell_member(const struct join *join, const char *name)
 {
-	struct corosync_node nodes[PLAN_HOSTS];
-	int count = join->is_new_cluster ? 0
-					 : corosync_conf_hosts(join->old_conf, nodes, PLAN_HOSTS),
-	    found;
 	struct words members = { 0 };
 	const char *own, *other;
+	int found;
 
-	for (int i = 0; i < count; i++)
-		words_add(&members, arena_printf("%s", nodes[i].name));
+	for (int i = 0; i < join->members; i++)
+		words_add(&members, join->member[i].name);
 	found = host_lookup(&members, name);
 	if (found < 0)
 		return name;

@@ -37,22 +37,15 @@ static const xmlNode *find_old_device(const struct join *join, const struct join
 /* The UUID in a host's firmware, or "". */
 static const char *read_host_uuid(const struct join_host *host)
 {
-	const char *uuid = host->reply ? join_host_fact(host, "uuid") : "";
+	const char *uuid = host && host->reply ? join_host_fact(host, "uuid") : "";
 
 	return redfish_uuid_is_set(uuid) ? uuid : "";
 }
 
-static const char *find_host_uuid(const struct join *join, const char *name)
-{
-	for (int i = 0; i < join->count; i++)
-		if (host_name_equal(join->host[i].name, name))
-			return read_host_uuid(&join->host[i]);
-	return "";
-}
-
 bool join_bmc_is_foreign(const struct join *join, const xmlNode *device, const char *name)
 {
-	const char *own = find_host_uuid(join, name), *uuid = cib_parameter(device, "uuid");
+	const char *own = read_host_uuid(join_find_host(join, name)),
+		   *uuid = cib_parameter(device, "uuid");
 
 	return xml_is(cib_agent(device), "type", "fence_bmc") && *own && *uuid &&
 	       !redfish_uuid_equal(own, uuid);
@@ -71,8 +64,10 @@ static const xmlNode *find_same_bmc(
 		return NULL;
 	if (!join->is_replacement || !host_name_equal(name, join->joining->name))
 		return old;
-	return redfish_uuid_equal(find_host_uuid(join, name), cib_parameter(old, "uuid")) ? old
-											  : NULL;
+	return redfish_uuid_equal(
+		       read_host_uuid(join_find_host(join, name)), cib_parameter(old, "uuid"))
+		       ? old
+		       : NULL;
 }
 
 const char *join_bmc_find_old_node(const struct join *join)
@@ -88,7 +83,8 @@ const char *join_bmc_find_old_node(const struct join *join)
 static enum exit_code check_uuid(
 	const struct join *join, struct join_device *device, const char *uuid)
 {
-	const char *target = device->target, *own = find_host_uuid(join, target), *twin = NULL;
+	const char *target = device->target, *own = read_host_uuid(join_find_host(join, target)),
+		   *twin = NULL;
 	bool is_named = *fence_params_get(&device->params, "uuid"),
 	     is_own = redfish_uuid_equal(own, uuid);
 
@@ -231,17 +227,12 @@ static enum exit_code find_protocol(const struct join *join, struct join_device 
 	struct join_device_reply ipmi =
 		has_worked ? call_agent(join, device, "status") : ask_impatiently(join, device);
 	bool was_silent = deadline_now() - began >= WATCHDOG_SILENCE_S * 1000LL;
-	struct join_device other = { .target = device->target,
-		.agent = "fence_bmc",
-		.finds_protocol = true,
-		.is_tested = true };
+	struct join_device other = *device;
 	struct join_device_reply redfish;
 
 	if (has_answered(ipmi))
 		return join_device_judge(device, ipmi, NULL);
-	other.password_file = device->password_file;
-	for (int i = 0; i < device->params.count; i++)
-		words_add(&other.params, device->params.word[i]);
+	other.agent = "fence_bmc";
 	redfish = identify_system(join, &other);
 	if (was_silent && !has_worked && (redfish.status != 0 || join_bmc_find_old_node(join)))
 		ipmi = call_agent(join, device, "status");

@@ -71,6 +71,23 @@ const char *join_names(const struct join *join, enum join_set set)
 	return words_join(&names, " ");
 }
 
+struct join_host *join_find_host(const struct join *join, const char *name)
+{
+	for (int i = 0; i < join->count; i++)
+		if (host_name_equal(join->host[i].name, name))
+			return (struct join_host *)&join->host[i];
+	return NULL;
+}
+
+int join_count_nodes(const struct join *join)
+{
+	int count = join->is_new_cluster ? 0 : corosync_conf_count(join->old_conf);
+
+	for (int i = 0; i < join->count; i++)
+		count += join->host[i].is_node && !join->host[i].was_member;
+	return count;
+}
+
 const char *join_host_fact(const struct join_host *host, const char *name)
 {
 	const char *part = reply_text(host->reply, name);

@@ -7,6 +7,7 @@
 #include "cli/common.h"
 #include "cluster/cib_draft.h"
 #include "cluster/cluster_tools.h"
+#include "net/prefix.h"
 #include "remote/plan.h"
 #include "remote/ssh.h"
 #include "remote/watchdog_plan.h"
@@ -43,12 +44,20 @@ struct join_options {
 };
 extern struct join_options join_options;
 
+/* A permanent address of a host. */
+struct join_address {
+	char text[64], interface[64];
+	struct prefix network;
+};
+
 struct join_host {
 	const char *name;  /* the node name, by which ssh finds the host */
 	const char *reply; /* the reply to relevo_join_facts */
 	const char *uname, *canonical;
 	/* The host's own address in the ssh connection, and the address from which we connected. */
 	char ssh_address[256], ssh_source[256];
+	struct join_address *address;
+	int addresses;
 	struct corosync_node corosync; /* its entry in corosync.conf */
 	bool is_node;                  /* it is, or will be, a node of the cluster */
 	bool is_new;                   /* it is not a member yet, or replaces a dead host */
@@ -80,6 +89,11 @@ struct join {
 	bool is_replacement; /* the cluster already knows the joining host */
 	/* The old host was not fenced: only --is-off says that it is off. */
 	bool needs_confirmation;
+	struct corosync_node member[PLAN_HOSTS]; /* the cluster's nodes before the join */
+	int members;
+	struct prefix *network; /* the networks that all nodes share */
+	int networks;
+	struct words added;          /* what the marker names: the hosts that are being added */
 	bool lacks_files;            /* the joining host lacks the files of DRBD and the VMs */
 	const char *old_conf, *conf; /* this host's corosync.conf, and the new one */
 	bool changes_votes;          /* the new one adds a node or a quorum device */
@@ -111,6 +125,12 @@ enum join_set {
 
 /* The names of a set of hosts, such as "a b", or "". */
 const char *join_names(const struct join *join, enum join_set set);
+
+/* The host with this name, or NULL. */
+struct join_host *join_find_host(const struct join *join, const char *name);
+
+/* The number of nodes after the join. */
+int join_count_nodes(const struct join *join);
 
 /* The first line of a part of a host's reply. */
 const char *join_host_fact(const struct join_host *host, const char *name);

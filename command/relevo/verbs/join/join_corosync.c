@@ -89,9 +89,9 @@ static int rate_node_id(const struct join *join, const char *conf, const char *n
  */
 static int choose_node_id(const struct join *join, const char *conf, const char *name)
 {
-	struct corosync_node begun[PLAN_HOSTS];
 	bool reserves_2 = join->is_new_cluster && join->quorum_host && !join->by_qnetd &&
 			  !host_name_equal(name, join->quorum_host->name);
+	struct corosync_node begun[PLAN_HOSTS];
 	int found = 0, count = 0;
 
 	if (join->is_new_cluster && join->is_resumed)
@@ -114,12 +114,13 @@ static int choose_node_id(const struct join *join, const char *conf, const char 
 }
 
 /* Marks corosync.conf as unfinished if the cluster is new or grows. */
-static const char *prepend_marker(const struct join *join, const char *conf, const char *added)
+static const char *prepend_marker(const struct join *join, const char *conf)
 {
 	if (join->is_new_cluster)
 		return arena_printf(JOIN_MARKER_NEW "%s", conf);
-	return *added ? arena_printf(JOIN_MARKER_ADDED "%s\n%s", added, conf)
-		      : arena_printf("%s", conf);
+	return join->added.count ? arena_printf(JOIN_MARKER_ADDED "%s\n%s",
+					   words_join(&join->added, " "), conf)
+				 : arena_printf("%s", conf);
 }
 
 /* The watchdog's own setting comes and goes without a warning. */
@@ -137,17 +138,12 @@ static void warn_of_expected_votes(const struct join *join, const char *conf)
 
 enum exit_code join_write_corosync_conf(struct join *join)
 {
-	const char *old = join->old_conf, *added = "";
+	const char *old = join->old_conf;
 	auto_free char *text = NULL;
 	bool adds_device = false;
 
-	if (join->is_resumed) { /* keep the hosts that an earlier run has added */
-		if (!join->is_new_cluster)
-			added = arena_printf("%.*s",
-				(int)(strcspn(old, "\n") - strlen(JOIN_MARKER_ADDED)),
-				old + strlen(JOIN_MARKER_ADDED));
+	if (join->is_resumed) /* join->added keeps the hosts that an earlier run has added */
 		old += strcspn(old, "\n") + 1;
-	}
 	text = join->is_new_cluster ? write_new_conf(old, join_choose_cluster_name(join))
 				    : strdup(old);
 	for (int i = 0; i < join->count; i++) {
@@ -161,29 +157,28 @@ enum exit_code join_write_corosync_conf(struct join *join)
 		snprintf(host->corosync.name, sizeof(host->corosync.name), "%s", host->name);
 		host->corosync.number = choose_node_id(join, text, host->name);
 		text = corosync_conf_add(text, &host->corosync);
-		if (!value_has_word(added, host->name, strlen(host->name)))
-			added = arena_printf("%s%s%s", added, *added ? " " : "", host->name);
+		words_add_once(&join->added, host->name);
 		join->changes_votes = true;
 	}
 	if (join->by_qnetd && join_configure_qdevice(join, &text, &adds_device) != EXIT_OK)
 		return EXIT_REFUSED;
-	if (adds_device) {
-		added = *added ? added : "--vote";
-		join->changes_votes = true;
-	}
+	if (adds_device && !join->added.count)
+		words_add(&join->added, "--vote");
+	join->changes_votes |= adds_device;
 	if (join->changes_votes && join->is_replacement) /* the survivor would lose quorum */
 		return cli_error(0,
 			arena_printf("first relevo join %s, then with --vote", join->joining->name),
 			"nothing was done: only one vote can be added at a time");
 	text = join_adjust_corosync_conf(join, text);
-	if (join->changes_network && !*added) /* so that a plain relevo join resumes the change */
-		added = "--network";
+	if (join->changes_network &&
+		!join->added.count) /* so that a plain relevo join resumes the change */
+		words_add(&join->added, "--network");
 	if (join->changes_votes || join->watchdog.changes_corosync)
 		text = corosync_conf_finish(text);
 	else if (join->changes_network)
 		text = corosync_conf_next_version(text);
 	warn_of_expected_votes(join, text);
-	join->conf = prepend_marker(join, text, added);
+	join->conf = prepend_marker(join, text);
 	return EXIT_OK;
 }
 
@@ -208,7 +203,6 @@ static const char *format_hosts_line(const struct join_host *host)
 /* A live migration finds a host by the name that the host gives itself, so all must agree on it. */
 void join_plan_names(struct join *join)
 {
-	const char *queried = join_names(join, JOIN_ALL);
 	struct corosync_node nodes[PLAN_HOSTS];
 	int count = corosync_conf_hosts(join->conf, nodes, PLAN_HOSTS);
 	struct words lines = { 0 };
@@ -223,7 +217,7 @@ void join_plan_names(struct join *join)
 	}
 	for (int i = 0; i < count; i++) /* the nodes that were not queried */
 		if (*nodes[i].name && prefix_parse(nodes[i].address[0], &prefix) == 0 &&
-			!value_has_word(queried, nodes[i].name, strlen(nodes[i].name)))
+			!join_find_host(join, nodes[i].name))
 			words_add(
 				&lines, arena_printf("%s %s", nodes[i].address[0], nodes[i].name));
 	step = plan_add_step(

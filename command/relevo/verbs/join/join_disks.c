@@ -83,14 +83,11 @@ static enum exit_code check_address(const struct join *join, const xmlNode *sect
 /* True if DRBD's name for a host is that of a node other than the joining one. */
 static bool is_other_node(const struct join *join, const char *name)
 {
-	struct corosync_node nodes[PLAN_HOSTS];
-	int count = corosync_conf_hosts(join->old_conf, nodes, PLAN_HOSTS);
-
 	if (host_name_equal(name, join->local->uname) || strcmp(name, DRBD_VACANT_HOST) == 0)
 		return true;
-	for (int i = 0; i < count; i++)
-		if (!host_name_equal(nodes[i].name, join->joining->name) &&
-			host_name_matches(nodes[i].name, name))
+	for (int i = 0; i < join->members; i++)
+		if (!host_name_equal(join->member[i].name, join->joining->name) &&
+			host_name_matches(join->member[i].name, name))
 			return true;
 	return false;
 }

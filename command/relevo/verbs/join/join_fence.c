@@ -287,7 +287,7 @@ static bool has_watchdog(const struct join *join, const struct join_host *host)
 {
 	if (join->watchdog.is_chosen)
 		return join->watchdog.change.wanted;
-	return join->cib && fence_has_watchdog(join->cib, host->name);
+	return fence_has_watchdog(join->cib, host->name);
 }
 
 /* True if the host has a fence device: a new one, one in the CIB, or sbd with disks. */
@@ -362,12 +362,8 @@ static enum exit_code refuse_missing_device(struct join *join, const struct join
  */
 static void replace_unlimited_agent(const struct join *join, struct join_device *device)
 {
-	bool precedes_watchdog = false;
-
-	for (int i = 0; i < join->count; i++)
-		precedes_watchdog |= host_name_equal(join->host[i].name, device->target) &&
-				     has_watchdog(join, &join->host[i]);
-	if (!precedes_watchdog || join->watchdog.change.can_limit || join_bmc_find_old_node(join) ||
+	if (!has_watchdog(join, join_find_host(join, device->target)) ||
+		join->watchdog.change.can_limit || join_bmc_find_old_node(join) ||
 		strcmp(device->agent, "fence_redfish") != 0 ||
 		*fence_params_get(&device->params, "pcmk_reboot_timeout"))
 		return;
@@ -604,13 +600,12 @@ xmlNode *join_fencing_cib(const struct join *join)
 /* The nodes that may have to fence the target. */
 static const char *list_other_nodes(struct join *join, const char *target)
 {
-	const char *names = "";
+	struct words names = { 0 };
 
 	for (int i = 0; i < join->count; i++)
 		if (join->host[i].is_node && !host_name_equal(join->host[i].name, target))
-			names = arena_printf(
-				"%s%s%s", names, *names ? " " : "", join->host[i].name);
-	return names;
+			words_add(&names, join->host[i].name);
+	return words_join(&names, " ");
 }
 
 /* Another host writes a test message into each host's slot, which its sbd must read. */

@@ -225,53 +225,50 @@ static enum exit_code check_cluster_conf(const struct join *join, const struct j
 	return EXIT_OK;
 }
 
-/* Parses a line of `ip -o addr`. Returns false for an address that is not permanent. */
-static bool read_address(const char *line, char ret[64])
+/* Parses the lines of `ip -o addr`, without the addresses that are not permanent. */
+static void read_addresses(struct join_host *host)
 {
-	if (strstr(line, " secondary ") || strstr(line, " temporary ") ||
-		strstr(line, " deprecated "))
-		return false;
-	return sscanf(line, "%*s %*s inet6 %63s", ret) == 1 ||
-	       sscanf(line, "%*s %*s inet %63s", ret) == 1;
+	const struct words lines = reply_lines(host->reply, "addresses");
+
+	for (int i = 0; i < lines.count; i++) {
+		const char *line = lines.word[i];
+		struct join_address address;
+
+		if (strstr(line, " secondary ") || strstr(line, " temporary ") ||
+			strstr(line, " deprecated ") ||
+			sscanf(line, "%*s %63s %*s %63s", address.interface, address.text) !=
+				2 ||
+			prefix_parse(address.text, &address.network) < 0)
+			continue;
+		address.text[strcspn(address.text, "/")] = '\0';
+		arena_append(host->address, host->addresses, address);
+	}
 }
 
 /* Finds the host's address in a network. Returns false if it has none. */
 static bool find_address(const struct join_host *host, const struct prefix *network, char ret[256])
 {
-	const struct words lines = reply_lines(host->reply, "addresses");
-	struct prefix prefix;
-	char text[64];
-
-	for (int line = 0; line < lines.count; line++)
-		if (read_address(lines.word[line], text) && prefix_parse(text, &prefix) == 0 &&
-			prefix_contains(network, &prefix)) {
-			snprintf(ret, 256, "%.*s", (int)strcspn(text, "/"), text);
-			return true;
-		}
+	for (int i = 0; i < host->addresses; i++)
+		if (prefix_contains(network, &host->address[i].network))
+			return strcpy(ret, host->address[i].text);
 	return false;
 }
 
-/*
- * Finds a network of this host in which each other node has a different address. Skips the first
- * `skip` such networks.
- */
-static bool find_network(const struct join *join, int skip, struct prefix *ret)
+/* Finds the networks of this host in which each other node has a different address. */
+static void find_shared_networks(struct join *join)
 {
-	const struct words lines = reply_lines(join->local->reply, "addresses");
-	char text[64], own[256], other[256];
-
-	for (int line = 0; line < lines.count; line++) {
-		bool shared = read_address(lines.word[line], text) &&
-			      prefix_parse(text, ret) == 0 && find_address(join->local, ret, own);
+	for (int number = 0; number < join->local->addresses; number++) {
+		const struct prefix *network = &join->local->address[number].network;
+		char own[256], other[256];
+		bool shared = find_address(join->local, network, own);
 
 		for (int i = 0; i < join->count && shared; i++)
 			if (join->host[i].is_node && &join->host[i] != join->local)
-				shared = find_address(&join->host[i], ret, other) &&
+				shared = find_address(&join->host[i], network, other) &&
 					 strcmp(own, other) != 0;
-		if (shared && skip-- == 0)
-			return true;
+		if (shared)
+			arena_append(join->network, join->networks, *network);
 	}
-	return false;
 }
 
 /* True if a network contains an address, or an address of a name. pcs writes names. */
@@ -291,26 +288,24 @@ static bool network_has(const struct prefix *network, const char *name)
 static bool find_address_near(
 	const struct join *join, const struct join_host *host, const char *own, char ret[256])
 {
-	struct prefix network;
-
-	for (int i = 0; find_network(join, i, &network); i++)
-		if (network_has(&network, own) && find_address(host, &network, ret))
+	for (int i = 0; i < join->networks; i++)
+		if (network_has(&join->network[i], own) &&
+			find_address(host, &join->network[i], ret))
 			return true;
 	return false;
 }
 
 bool join_find_peer_address(const struct join *join, const char *own, char ret[256])
 {
-	const struct words lines = reply_lines(join->local->reply, "addresses");
+	const struct join_address *local = join->local->address;
 	struct prefix network, address;
-	char text[64];
 
 	if (prefix_parse(own, &address) < 0)
 		return false;
-	for (int line = 0; line < lines.count; line++)
-		if (read_address(lines.word[line], text) && prefix_parse(text, &network) == 0 &&
-			prefix_contains(&network, &address) &&
-			find_address(join->joining, &network, ret) && strcmp(ret, own) != 0)
+	for (int i = 0; i < join->local->addresses; i++)
+		if (prefix_contains(&local[i].network, &address) &&
+			find_address(join->joining, &local[i].network, ret) &&
+			strcmp(ret, own) != 0)
 			return true;
 	/* The sites may have a router between them. */
 	for (int i = 0; i < join->local->corosync.links; i++)
@@ -338,17 +333,15 @@ static void read_ssh_addresses(struct join *join)
 /* Corosync needs one address of this host for all nodes, but direct cables give it one for each. */
 static enum exit_code find_common_link(struct join *join, const struct join_host *other)
 {
-	struct prefix network;
-
-	if (!find_network(join, 0, &network))
+	if (!join->networks)
 		return cli_error(0, "/etc/hosts needs addresses of one network",
 			"Corosync needs one address of this host, and '%s' is reached from %s, '%s' from %s",
 			join->joining->name, join->joining->ssh_source, other->name,
 			other->ssh_source);
 	for (int i = 0; i < join->count; i++)
 		if (join->host[i].is_node)
-			join->host[i].corosync.links = find_address(
-				&join->host[i], &network, join->host[i].corosync.address[0]);
+			join->host[i].corosync.links = find_address(&join->host[i],
+				&join->network[0], join->host[i].corosync.address[0]);
 	return EXIT_OK;
 }
 
@@ -381,15 +374,16 @@ static enum exit_code find_first_link(struct join *join)
 /* In a new cluster, a second network that all nodes share becomes a second link. */
 static void find_second_link(struct join *join)
 {
-	struct prefix network, first;
+	struct prefix first;
 
 	if (prefix_parse(join->local->corosync.address[0], &first) < 0)
 		return;
-	for (int i = 0; find_network(join, i, &network); i++) {
-		if (network.family != first.family || prefix_contains(&network, &first))
+	for (int i = 0; i < join->networks; i++) {
+		if (join->network[i].family != first.family ||
+			prefix_contains(&join->network[i], &first))
 			continue;
 		for (int j = 0; j < join->count; j++)
-			if (join->host[j].is_node && find_address(&join->host[j], &network,
+			if (join->host[j].is_node && find_address(&join->host[j], &join->network[i],
 							     join->host[j].corosync.address[1]))
 				join->host[j].corosync.links = 2;
 		return;
@@ -402,24 +396,20 @@ static void find_second_link(struct join *join)
  */
 static enum exit_code find_own_link(struct join_host *host)
 {
-	const struct words lines = reply_lines(host->reply, "addresses");
 	const char *uplink = join_host_fact(host, "uplink");
-	char text[64], interface[64];
 	int best = -1;
 
-	for (int line = 0; line < lines.count; line++) {
+	for (int i = 0; i < host->addresses; i++) {
+		const char *text = host->address[i].text;
 		struct prefix address;
 		int rank;
 
-		if (!read_address(lines.word[line], text) ||
-			sscanf(lines.word[line], "%*s %63s", interface) != 1 ||
-			strncmp(text, "169.254.", 8) == 0)
+		if (strncmp(text, "169.254.", 8) == 0 ||
+			prefix_parse(arena_printf("%s/%d", text, strchr(text, ':') ? 128 : 32),
+				&address) < 0)
 			continue;
-		text[strcspn(text, "/")] = '\0';
-		if (prefix_parse(arena_printf("%s/%d", text, strchr(text, ':') ? 128 : 32),
-			    &address) < 0)
-			continue;
-		rank = 2 * network_has(&address, host->name) + (strcmp(interface, uplink) == 0);
+		rank = 2 * network_has(&address, host->name) +
+		       (strcmp(host->address[i].interface, uplink) == 0);
 		if (rank <= best)
 			continue;
 		best = rank;
@@ -440,6 +430,7 @@ static enum exit_code find_links(struct join *join)
 
 	if (join_options.alone)
 		return join->is_new_cluster ? find_own_link(join->local) : EXIT_OK;
+	find_shared_networks(join);
 	code = find_first_link(join);
 	if (code == EXIT_OK && join->is_new_cluster)
 		find_second_link(join);
@@ -513,6 +504,7 @@ enum exit_code join_read_hosts(struct join *join)
 			continue;
 		host->uname = join_host_fact(host, "uname");
 		host->canonical = join_host_fact(host, "canonical");
+		read_addresses(host);
 		if (host->is_node && !host->was_member)
 			host->name = spell_new_node(host);
 	}

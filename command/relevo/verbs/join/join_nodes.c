@@ -92,20 +92,20 @@ static bool takes_options(const struct join *join, const struct survey_node *nod
 static bool set_utilization(const struct join *join, const struct survey_node *node, xmlNode *entry)
 {
 	static const char *const unlimited[] = { "cpu", "hv_memory" };
-	long long memory = cib_memory(entry);
+	long long memory = cib_memory(entry), installed = node->facts.memory >> 20;
 
 	if (nodes.memory && takes_options(join, node))
 		memory = nodes.memory;
-	else if (node->memory > 0 &&
-		 (memory < 0 || (join->is_replacement && takes_options(join, node) &&
-					memory > node->memory)))
-		memory = memory_for_vms(node->memory);
+	else if (installed > 0 &&
+		 (memory < 0 ||
+			 (join->is_replacement && takes_options(join, node) && memory > installed)))
+		memory = memory_for_vms(installed);
 	if (memory < 0)
 		return false;
-	if (takes_options(join, node) && memory > node->memory)
+	if (takes_options(join, node) && memory > installed)
 		cli_report("warning",
 			"'%s' has only %s of memory, which is less than its VMs may use",
-			node->name, format_size(node->memory << 20));
+			node->name, format_size(installed << 20));
 	for (size_t i = 0; i < ARRAY_SIZE(unlimited); i++)
 		if (!cib_option(entry, "utilization", unlimited[i]))
 			set_value(entry, "utilization", unlimited[i], UNLIMITED);

@@ -28,11 +28,10 @@ static const char *shorten_name(const char *name)
 /* The suffix is a digest, so that --print and a resumed command choose the same name. */
 const char *join_choose_cluster_name(const struct join *join)
 {
-	size_t size;
-	const char *machine_id = reply_part(join->local->reply, "machine", &size);
-	const char *identity = arena_printf("relevo cluster name\n%.*s\n%s %s\n%s %s", (int)size,
-		machine_id, join->local->canonical, join->local->corosync.address[0],
-		join->joining->canonical, join->joining->corosync.address[0]);
+	const char *machine_id = reply_text(join->local->reply, "machine");
+	const char *identity = arena_printf("relevo cluster name\n%s\n%s %s\n%s %s", machine_id,
+		join->local->canonical, join->local->corosync.address[0], join->joining->canonical,
+		join->joining->corosync.address[0]);
 	uint8_t digest[SHA256_DIGEST_SIZE];
 	struct sha256_ctx context;
 
@@ -46,23 +45,21 @@ const char *join_choose_cluster_name(const struct join *join)
 		shorten_name(join->joining->name), digest[0], digest[1], digest[2]);
 }
 
-/* True if Corosync would refuse a quorum device at its next start. Reports the reason. */
-static bool forbids_qdevice(const char *text)
+/* Refuses if Corosync would refuse a quorum device at its next start. */
+static enum exit_code check_quorum_options(const char *text)
 {
 	static const char *const options[] = { "last_man_standing", "auto_tie_breaker",
 		"allow_downscale" };
-	char key[64], value[256];
+	char value[256];
 
-	for (size_t i = 0; i < ARRAY_SIZE(options); i++) {
-		snprintf(key, sizeof(key), "quorum.%s", options[i]);
-		if (!corosync_conf_get(text, key, value) || strcmp(value, "0") == 0)
-			continue;
-		cli_error(0, "take it out of " COROSYNC_CONF " on all hosts, and restart them",
-			"nothing was done: corosync cannot use qnetd together with its option %s",
-			options[i]);
-		return true;
-	}
-	return false;
+	for (size_t i = 0; i < ARRAY_SIZE(options); i++)
+		if (corosync_conf_get(text, arena_printf("quorum.%s", options[i]), value) &&
+			strcmp(value, "0") != 0)
+			return cli_error(0,
+				"take it out of " COROSYNC_CONF " on all hosts, and restart them",
+				"nothing was done: corosync cannot use qnetd together with its option %s",
+				options[i]);
+	return EXIT_OK;
 }
 
 /* corosync.conf may have any name or address of the host. */
@@ -79,13 +76,11 @@ static bool is_qnetd_host(const struct join_host *host, const char *name)
 /* qnetd admits one node for each cluster name and node ID, and its vote may go to the wrong one. */
 static enum exit_code check_name_is_free(const struct join *join, const char *conf)
 {
-	size_t size;
-	const char *clusters = reply_part(join->quorum_host->reply, "qnetd", &size), *line;
+	const char *clusters = reply_text(join->quorum_host->reply, "qnetd");
 	char name[256];
 
 	corosync_conf_get(conf, "totem.cluster_name", name);
-	line = arena_printf("Cluster \"%s\":\n", name);
-	if (!memmem(clusters, size, line, strlen(line)))
+	if (!strstr(clusters, arena_printf("Cluster \"%s\":\n", name)))
 		return EXIT_OK;
 	return cli_error(0,
 		"use another host for --vote, or change cluster_name in " COROSYNC_CONF
@@ -103,7 +98,8 @@ enum exit_code join_configure_qdevice(const struct join *join, char **conf, bool
 	if (!*ret_changed)
 		return EXIT_OK;
 	/* An alias of the host may be in the file. Then qnetd lists this very cluster. */
-	if (forbids_qdevice(*conf) || (!has_device && check_name_is_free(join, *conf) != EXIT_OK))
+	if (check_quorum_options(*conf) != EXIT_OK ||
+		(!has_device && check_name_is_free(join, *conf) != EXIT_OK))
 		return EXIT_REFUSED;
 	if (!has_device) {
 		*conf = corosync_conf_cut(*conf, "quorum.device");

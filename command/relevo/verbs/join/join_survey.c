@@ -104,9 +104,7 @@ static void list_nodes(struct survey *survey, const struct join *join)
 		node->name = arena_printf("%s", xml_get(entry, "uname"));
 		node->reply = "";
 		node->files = &survey->files;
-		for (int i = 0; i < join->count; i++)
-			if (host_name_equal(join->host[i].name, node->name))
-				node->host = &join->host[i];
+		node->host = join_find_host(join, node->name);
 	}
 }
 
@@ -136,7 +134,6 @@ static enum exit_code take_reply(struct survey_node *node, const struct host_cal
 		return EXIT_OK;
 	node->reply = call->text;
 	host_facts_parse(&node->facts, node->name, node->reply);
-	node->memory = node->facts.memory >> 20;
 	return EXIT_OK;
 }
 

@@ -14,7 +14,6 @@ struct survey_node {
 	const char *reply;
 	const struct words *files; /* those of the survey, by whose numbers it replies */
 	struct host_facts facts;   /* storage only if the cluster has VMs or DRBD resources */
-	long long memory;          /* MiB */
 	bool is_vm_host;
 };
 

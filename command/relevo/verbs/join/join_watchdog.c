@@ -43,11 +43,7 @@ static const char *find_remote_node(const struct join *join)
 
 static bool has_third_vote(const struct join *join)
 {
-	int nodes = join->is_new_cluster ? 0 : corosync_conf_count(join->old_conf);
-
-	for (int i = 0; i < join->count; i++)
-		nodes += join->host[i].is_node && !join->host[i].was_member;
-	return nodes >= 3 || join->has_qnetd;
+	return join_count_nodes(join) >= 3 || join->has_qnetd;
 }
 
 /* True if Corosync on the joining host is a member, even if its Pacemaker is stopped. */
