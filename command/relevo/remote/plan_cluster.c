@@ -35,13 +35,12 @@ enum exit_code plan_query_cluster(struct cluster_query *ret)
 
 const char *plan_host_list(const struct cluster_state *cluster, node_set nodes)
 {
-	const char *list = "";
+	struct words names = { 0 };
 
 	for (int i = 0; i < cluster->nodes; i++)
 		if (node_set_has(nodes, i))
-			list = arena_printf(
-				"%s%s%s", list, *list ? " " : "", cluster->node[i].name);
-	return list;
+			words_add(&names, cluster->node[i].name);
+	return words_join(&names, " ");
 }
 
 enum exit_code plan_check_hosts(int count)

@@ -53,14 +53,27 @@ struct host_batch {
 	int count;
 };
 
-static void prepare_batch(const char *hosts, struct commands commands, struct host_batch *ret)
+static struct host_batch prepare_batch(
+	const char *hosts, struct commands commands, const char *input)
 {
 	const struct words *names = words_split(hosts);
+	struct host_call *calls = arena_alloc((size_t)names->count * sizeof(*calls));
 
-	ret->count = names->count;
-	ret->calls = arena_alloc((size_t)ret->count * sizeof(*ret->calls));
-	for (int i = 0; i < ret->count; i++)
-		ret->calls[i] = (struct host_call){ .host = names->word[i], .commands = commands };
+	for (int i = 0; i < names->count; i++)
+		calls[i] = (struct host_call){
+			.host = names->word[i], .commands = commands, .input = input
+		};
+	return (struct host_batch){ calls, names->count };
+}
+
+/* A plan needs only the exit codes, so the replies are dropped. */
+static void run_batch(const struct plan *plan, struct host_batch batch, long long timeout_ms)
+{
+	struct deadline deadline = deadline_in(timeout_ms);
+
+	host_call_all(plan->self, batch.calls, batch.count, &deadline);
+	for (int i = 0; i < batch.count; i++)
+		free(batch.calls[i].text);
 }
 
 static const char *lock_path(const char *subject, const char *host)
@@ -78,20 +91,20 @@ static struct commands guard_cib(struct commands run)
 }
 
 /* Prepares commands of a step for its hosts, where they run under the lock of a step. */
-static void prepare_step(const struct plan *plan, const struct plan_step *step,
-	struct commands done, struct commands run, const char *input, struct host_batch *ret)
+static struct host_batch prepare_step(const struct plan *plan, const struct plan_step *step,
+	struct commands done, struct commands run, const char *input)
 {
 	long size = input ? (long)strlen(input) : 0;
+	struct host_batch batch;
 
 	if (!step->waives_quorum)
 		run = guard_cib(run);
-	prepare_batch(step->hosts, run, ret);
-	for (int i = 0; i < ret->count; i++)
-		ret->calls[i].input = input;
-	for (int i = 0; i < ret->count && !plan->best_effort; i++)
-		ret->calls[i].commands = shell_command("relevo_run_step %ld %s.line %d %s %s", size,
-			lock_path(plan->subject, ret->calls[i].host), SKIPPED,
+	batch = prepare_batch(step->hosts, run, input);
+	for (int i = 0; i < batch.count && !plan->best_effort; i++)
+		batch.calls[i].commands = shell_command("relevo_run_step %ld %s.line %d %s %s",
+			size, lock_path(plan->subject, batch.calls[i].host), SKIPPED,
 			done.text ? done.text : "false", run.text);
+	return batch;
 }
 
 /* The VM may have moved, because an earlier step can take an hour. */
@@ -125,15 +138,12 @@ static enum step_outcome find_outcome(const struct plan_step *step, int status)
 /* Returns 0, or reports the first failure and returns -1. */
 static int run_step(struct plan *plan, struct plan_step *step, long long began, int stop)
 {
-	struct deadline deadline =
-		deadline_in(step->end_ms ? began + step->end_ms - deadline_now() : FOREVER_MS);
 	struct progress progress = { .what = plan->subject, .since = deadline_now() };
-
 	struct host_batch batch;
 	int r = 0;
 
 	follow_guest(plan, step);
-	prepare_step(plan, step, step->done, step->run, step->input, &batch);
+	batch = prepare_step(plan, step, step->done, step->run, step->input);
 	if (step->title)
 		cli_report(plan->subject, "%s", step->title);
 	for (int i = 0; i < batch.count; i++) {
@@ -151,11 +161,10 @@ static int run_step(struct plan *plan, struct plan_step *step, long long began, 
 		}
 	}
 	step->outcomes = arena_alloc((size_t)batch.count * sizeof(*step->outcomes));
-	host_call_all(plan->self, batch.calls, batch.count, &deadline);
+	run_batch(plan, batch, step->end_ms ? began + step->end_ms - deadline_now() : FOREVER_MS);
 	for (int i = 0; i < batch.count; i++) {
 		struct host_call *call = &batch.calls[i];
 
-		free(call->text);
 		step->outcomes[i] = find_outcome(step, call->status);
 		step->took_effect |= step->outcomes[i] != STEP_NOT_RUN;
 		if (call->status != 0 && call->status != SKIPPED) {
@@ -172,8 +181,6 @@ static int run_step(struct plan *plan, struct plan_step *step, long long began, 
 /* Reports a failure, and returns false. */
 static bool undo_step(struct plan *plan, struct plan_step *step)
 {
-	struct deadline deadline = deadline_in(UNDO_MS);
-
 	struct host_batch batch;
 	int count = 0;
 	bool clean = true;
@@ -181,14 +188,14 @@ static bool undo_step(struct plan *plan, struct plan_step *step)
 	if (!step->took_effect || !step->undo.text)
 		return true;
 	follow_guest(plan, step);
-	prepare_step(plan, step, (struct commands){ 0 }, step->undo, step->undo_input, &batch);
+	batch = prepare_step(plan, step, (struct commands){ 0 }, step->undo, step->undo_input);
 	for (int i = 0; i < batch.count; i++)
 		if (step->outcomes[i] == STEP_RAN ||
 			(step->outcomes[i] == STEP_SKIPPED && plan->resumes))
 			batch.calls[count++] = batch.calls[i];
-	host_call_all(plan->self, batch.calls, count, &deadline);
+	batch.count = count;
+	run_batch(plan, batch, UNDO_MS);
 	for (int i = 0; i < count; i++) {
-		free(batch.calls[i].text);
 		if (batch.calls[i].status == 0)
 			continue;
 		cli_error(0, plan->cleanup_hint, "not rolled back on %s: %s: %s",
@@ -277,12 +284,10 @@ int plan_open_lock(const char *path)
  */
 static int try_lock(const struct plan *plan, const struct plan_lock *lock, const char **ret_busy)
 {
-	struct deadline deadline = deadline_in(QUERY_MS);
 	const char *path = lock_path(lock->name, plan->self), *busy = NULL, *why = NULL;
-	struct host_batch batch;
-	int fd;
+	struct host_batch batch = prepare_batch(lock->hosts, shell_command("true"), NULL);
+	int fd = plan_open_lock(path);
 
-	fd = plan_open_lock(path);
 	if (fd < 0) {
 		cli_error(errno, "only root may change a guest",
 			"nothing was done: cannot open the lock '%s'", path);
@@ -290,7 +295,6 @@ static int try_lock(const struct plan *plan, const struct plan_lock *lock, const
 	}
 	if (flock(fd, (lock->is_shared ? LOCK_SH : LOCK_EX) | LOCK_NB) < 0)
 		busy = plan->self;
-	prepare_batch(lock->hosts, shell_command("true"), &batch);
 	for (int i = 0; i < batch.count; i++)
 		if (lock->is_shared)
 			batch.calls[i].commands = shell_command("relevo_can_share_lock %s",
@@ -300,9 +304,8 @@ static int try_lock(const struct plan *plan, const struct plan_lock *lock, const
 		else
 			batch.calls[i].commands = shell_command("relevo_is_released %s",
 				lock_path(lock->name, batch.calls[i].host));
-	host_call_all(plan->self, batch.calls, batch.count, &deadline);
+	run_batch(plan, batch, QUERY_MS);
 	for (int i = 0; i < batch.count; i++) {
-		free(batch.calls[i].text);
 		if (batch.calls[i].status < 0)
 			why = batch.calls[i].why;
 		else if (batch.calls[i].status > 0)
@@ -386,18 +389,13 @@ int plan_lock(const struct plan *plan)
 
 static enum exit_code run_check(const struct plan *plan, const struct plan_check *check)
 {
-	struct deadline deadline = deadline_in(CHECK_MS);
 	enum exit_code code = EXIT_OK;
-	struct host_batch batch;
+	struct host_batch batch = prepare_batch(check->hosts, check->run, check->input);
 
-	prepare_batch(check->hosts, check->run, &batch);
-	for (int i = 0; i < batch.count; i++)
-		batch.calls[i].input = check->input;
-	host_call_all(plan->self, batch.calls, batch.count, &deadline);
+	run_batch(plan, batch, CHECK_MS);
 	for (int i = 0; i < batch.count; i++) {
 		const struct host_call *call = &batch.calls[i];
 
-		free(call->text);
 		if (call->status == 0 || code != EXIT_OK)
 			continue;
 		if (call->status == PLAN_UNCHECKED && plan_options.print)

@@ -36,40 +36,21 @@ static const char library[] =
 #include "command/relevo/remote/scripts/xen.sh.h"
 	;
 
-static const struct form {
-	const char *open, *close;
-	const char *prologue;
-} forms[] = {
-	{ "(", ")", "\tset -e\n" },
-	{ "{", "}", "" },
-};
-
-/* The body of a function of this form, or NULL if there is no such function. */
-static const char *find_body(const char *name, const struct form *form)
-{
-	const char *head = arena_printf("\n%s() %s\n", name, form->open);
-	const char *begin = strstr(library, head);
-	const char *end = begin ? strstr(begin, arena_printf("\n%s\n", form->close)) : NULL;
-
-	if (!end)
-		return NULL;
-	begin += strlen(head);
-	return arena_printf("%.*s", (int)(end - begin), begin);
-}
-
 /* A function and those that it calls, or "" if there is no such function. */
 static const char *define(const char *name, struct words *defined)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(forms); i++) {
-		const char *body = find_body(name, &forms[i]);
+	const char *head = strstr(library, arena_printf("\n%s() ", name)), *begin, *end, *body;
+	bool is_subshell;
 
-		if (!body)
-			continue;
-		words_add(defined, name);
-		return arena_printf("%s%s() %s\n%s%s\n%s\n", script_definitions(body, defined),
-			name, forms[i].open, forms[i].prologue, body, forms[i].close);
-	}
-	return "";
+	if (!head)
+		return "";
+	begin = strchr(head + 1, '\n');
+	is_subshell = begin[-1] == '(';
+	end = strstr(begin, is_subshell ? "\n)\n" : "\n}\n");
+	body = arena_printf("%.*s", (int)(end - begin), begin + 1);
+	words_add(defined, name);
+	return arena_printf(is_subshell ? "%s%s() (\n\tset -e\n%s)\n" : "%s%s() {\n%s}\n",
+		script_definitions(body, defined), name, body);
 }
 
 const char *script_definitions(const char *text, struct words *defined)

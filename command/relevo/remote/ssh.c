@@ -104,10 +104,9 @@ static int run_shell(struct job *job)
 {
 	auto_free char *program = shell_quote(job->program), *marker = shell_quote(MARKER),
 		       *remote = NULL;
-	char path[PATH_MAX];
-	const char *const sh[] = { path, "-c", job->program, "sh", MARKER, NULL };
-	const char *ssh[] = { path, SSH_OPTIONS, "--", job->call->host, NULL, NULL };
-	const char *by_address[] = { path, SSH_OPTIONS, detour.address, detour.key_alias, "--",
+	const char *const sh[] = { "sh", "-c", job->program, "sh", MARKER, NULL };
+	const char *ssh[] = { "ssh", SSH_OPTIONS, "--", job->call->host, NULL, NULL };
+	const char *by_address[] = { "ssh", SSH_OPTIONS, detour.address, detour.key_alias, "--",
 		job->call->host, NULL, NULL };
 	bool has_detour = detour.host && strcmp(detour.host, job->call->host) == 0;
 	struct child child = {
@@ -119,10 +118,8 @@ static int run_shell(struct job *job)
 		.take = receive_output,
 		.data = job,
 	};
-	int r = program_find(job->is_local ? "sh" : "ssh", path);
+	int r;
 
-	if (r < 0)
-		return r;
 	if (asprintf(&remote, "exec sh -c %s sh %s", program, marker) < 0)
 		abort();
 	ssh[ARRAY_SIZE(ssh) - 2] = by_address[ARRAY_SIZE(by_address) - 2] = remote;
@@ -164,10 +161,8 @@ static void *run_job(void *data)
 void host_call_all(
 	const char *self, struct host_call calls[], int count, const struct deadline *deadline)
 {
-	auto_free struct job *jobs = calloc((size_t)count + 1, sizeof(*jobs));
+	struct job *jobs = arena_alloc((size_t)count * sizeof(*jobs));
 
-	if (!jobs)
-		abort();
 	prepare_control_path();
 	for (int i = 0; i < count; i++)
 		jobs[i] = (struct job){
@@ -199,13 +194,10 @@ void ssh_disconnect(const char *self, const char *hosts)
 {
 	const struct words *names = words_split(hosts);
 	struct deadline deadline = deadline_in(2000);
-	char path[PATH_MAX];
 
-	if (program_find("ssh", path) < 0)
-		return;
 	prepare_control_path();
 	for (int i = 0; i < names->count; i++) {
-		const char *const argv[] = { path, SSH_OPTIONS, "-Oexit", "--", names->word[i],
+		const char *const argv[] = { "ssh", SSH_OPTIONS, "-Oexit", "--", names->word[i],
 			NULL };
 		struct child child = { .argv = argv };
 
@@ -216,9 +208,7 @@ void ssh_disconnect(const char *self, const char *hosts)
 
 static bool can_log_in(const char *self, const char *host)
 {
-	auto_free char *reply = host_run(self, host, shell_command("true"), LOGIN_MS, NULL);
-
-	return reply != NULL;
+	return arena_own(host_run(self, host, shell_command("true"), LOGIN_MS, NULL));
 }
 
 void ssh_find_working_link(const char *self, const char *host, const char *corosync_conf)
