@@ -174,7 +174,7 @@ running_with() { # AGENT NAME=VALUE...
 	run relevo status
 	[[ $output != *"key of its BMC"* ]] || fail "$output"
 	plan "${BMCS[@]}"
-	grep -qx 'crm_resource --cleanup --resource fence-a --node b' plan
+	grep -qx 'crm_resource --quiet --cleanup --force --resource fence-a --node b --operation monitor --interval 60000ms' plan
 	PCMK_service=pacemaker-fenced "${monitor[@]}" --pinned-key "$new"
 	grep -qx -e --delete attribute
 }

@@ -5,9 +5,9 @@
 
 #include "cib/cib.h"
 #include "cib/fence_kinds.h"
-#include "cib/fence_state.h"
 #include "net/redfish.h"
 #include "remote/cib_edits.h"
+#include "remote/cleanup_steps.h"
 #include "remote/watchdog_levels.h"
 #include "verbs/join/fence_params.h"
 
@@ -42,10 +42,14 @@ static const char *read_host_uuid(const struct join_host *host)
 	return redfish_uuid_is_set(uuid) ? uuid : "";
 }
 
+static const char *find_host_uuid(const struct join *join, const char *name)
+{
+	return read_host_uuid(join_find_host(join, name));
+}
+
 bool join_bmc_is_foreign(const struct join *join, const xmlNode *device, const char *name)
 {
-	const char *own = read_host_uuid(join_find_host(join, name)),
-		   *uuid = cib_parameter(device, "uuid");
+	const char *own = find_host_uuid(join, name), *uuid = cib_parameter(device, "uuid");
 
 	return xml_is(cib_agent(device), "type", "fence_bmc") && *own && *uuid &&
 	       !redfish_uuid_equal(own, uuid);
@@ -64,10 +68,8 @@ static const xmlNode *find_same_bmc(
 		return NULL;
 	if (!join->is_replacement || !host_name_equal(name, join->joining->name))
 		return old;
-	return redfish_uuid_equal(
-		       read_host_uuid(join_find_host(join, name)), cib_parameter(old, "uuid"))
-		       ? old
-		       : NULL;
+	return redfish_uuid_equal(find_host_uuid(join, name), cib_parameter(old, "uuid")) ? old
+											  : NULL;
 }
 
 const char *join_bmc_find_old_node(const struct join *join)
@@ -83,8 +85,7 @@ const char *join_bmc_find_old_node(const struct join *join)
 static enum exit_code check_uuid(
 	const struct join *join, struct join_device *device, const char *uuid)
 {
-	const char *target = device->target, *own = read_host_uuid(join_find_host(join, target)),
-		   *twin = NULL;
+	const char *target = device->target, *own = find_host_uuid(join, target), *twin = NULL;
 	bool is_named = *fence_params_get(&device->params, "uuid"),
 	     is_own = redfish_uuid_equal(own, uuid);
 
@@ -305,6 +306,7 @@ void join_bmc_plan_cleanup(struct join *join, const struct join_device *device, 
 {
 	const xmlNode *old = find_old_device(join, device);
 	struct cleanup cleanup = { .device = device, .is_updated = is_updated };
+	struct commands retry;
 
 	if (!old)
 		return;
@@ -313,9 +315,7 @@ void join_bmc_plan_cleanup(struct join *join, const struct join_device *device, 
 	if (cleanup.xpaths.count)
 		plan_add_commands(&join->plan, join->self, edit_delete_each(&cleanup.xpaths));
 	/* A new password in the file changes no parameter, so Pacemaker would not try again. */
-	cib_each_node (node, join->cib)
-		if (is_updated && fence_state_has_failed(old, node))
-			plan_add_step(&join->plan, join->self,
-				"crm_resource --cleanup --resource %s --node %s",
-				xml_get(old, "id"), xml_get(node, "uname"));
+	retry = cleanup_failures(join->cib, words_split(xml_get(old, "id")), NULL);
+	if (is_updated && retry.text)
+		plan_add_commands(&join->plan, join->self, retry);
 }
