@@ -51,12 +51,12 @@ static struct words guess_holders(const xmlNode *resource)
 	return likely.count < 2 ? all : likely;
 }
 
-static bool is_listed(const xmlNode *rule, const char *host)
+const xmlNode *host_list_entry(const xmlNode *list, const char *host)
 {
-	xml_each (entry, rule, "expression")
+	xml_each (entry, xml_child(list, "rule"), "expression")
 		if (host_name_equal(xml_get(entry, "value"), host))
-			return true;
-	return false;
+			return entry;
+	return NULL;
 }
 
 /* A list that was edited by hand can allow hosts that it does not name. */
@@ -71,7 +71,7 @@ struct words host_list_holders(const xmlNode *resource)
 		const char *name = xml_get(node, "uname");
 
 		if (!words_contain(&hosts, name) &&
-			(is_listed(rule, name) ||
+			(host_list_entry(rule->parent, name) ||
 				node_verdict_lasting(resource, name) != NODE_BANNED))
 			words_add(&hosts, name);
 	}

@@ -34,6 +34,9 @@ const char *host_list_unchanged_xpath(const xmlNode *resource);
 const xmlNode *host_list_find(const xmlNode *resource);
 enum host_list_kind host_list_kind(const xmlNode *location);
 
+/* The <expression> of a host in such a list, or NULL. */
+const xmlNode *host_list_entry(const xmlNode *list, const char *host);
+
 /*
  * Appends the allow list of a top-level resource to `constraints`, and returns it. `hosts` must not
  * be empty. With `cibadmin --modify --allow-create` it is created or extended, and with `cibadmin

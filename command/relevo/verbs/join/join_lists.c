@@ -335,14 +335,6 @@ static struct new_list *find_missing_lists(const struct join *join, const xmlNod
 	return first;
 }
 
-bool join_is_listed(const xmlNode *list, const char *host)
-{
-	xml_each (entry, xml_child(list, "rule"), "expression")
-		if (host_name_equal(xml_get(entry, "value"), host))
-			return true;
-	return false;
-}
-
 bool join_is_in_zone(const xmlNode *list, const char *host)
 {
 	const xmlNode *cib = xmlDocGetRootElement(list->doc), *own = cib_node_by_name(cib, host);
@@ -367,7 +359,7 @@ static void ban_replaced_host(struct join *join)
 		const xmlNode *list = host_list_find(vm);
 
 		if (*survey_definition_path(vm) && !vm_needs_other_resources(vm) &&
-			join_is_listed(list, host) &&
+			host_list_entry(list, host) &&
 			(node_verdict(vm, host) != NODE_BANNED || join_is_in_zone(list, host)))
 			host_list_write_ban(join->future.cib, vm, node, HOST_BAN_UNPREPARED);
 	}

@@ -13,8 +13,6 @@ void join_describe_lists(void);
 /* The step must come before any new node starts. */
 void join_plan_lists(struct join *join);
 
-bool join_is_listed(const xmlNode *list, const char *host);
-
 /* A VM's zone is that of the other hosts in its list. */
 bool join_is_in_zone(const xmlNode *list, const char *host);
 

@@ -32,7 +32,6 @@
 #define ARCHIVE  STATE_DIR "/join-files-%d.tar"
 
 struct target {
-	const struct survey *survey;
 	const struct survey_node *node;
 	const char **files; /* for each node of the survey, the paths that it sends; or NULL */
 	FILE *table;        /* the input of relevo_admit_host, while it is written */
@@ -68,15 +67,14 @@ static const char *extend_list(xmlNode *trial, const xmlNode *list, const xmlNod
 }
 
 /* Prefers a host that may run the VM, then one that has its seed too, and then this host. */
-static const struct survey_node *find_source(
-	const struct join *join, const struct target *target, const xmlNode *vm)
+static const struct survey_node *find_source(const struct join *join, const xmlNode *vm)
 {
 	const struct words holders = host_list_holders(vm); /* other hosts miss its changes */
 	const struct survey_node *best = NULL;
 	int best_rank = -1;
 
-	for (int i = 0; i < target->survey->count; i++) {
-		const struct survey_node *node = &target->survey->node[i];
+	for (int i = 0; i < join->survey->count; i++) {
+		const struct survey_node *node = &join->survey->node[i];
 		const char *text = survey_definition(node, vm), *seed;
 		int rank;
 
@@ -94,9 +92,10 @@ static const struct survey_node *find_source(
 	return best;
 }
 
-static void send_file(struct target *target, const struct survey_node *source, const char *path)
+static void send_file(const struct join *join, struct target *target,
+	const struct survey_node *source, const char *path)
 {
-	const char **files = &target->files[source - target->survey->node];
+	const char **files = &target->files[source - join->survey->node];
 
 	if (source != target->node)
 		*files = arena_printf("%s%s\n", *files ? *files : "", path);
@@ -110,14 +109,14 @@ static void require_all(
 }
 
 /* The hosts in the VM's list show which group is meant. Not each of them has to see it. */
-static void require_group(const struct target *target, const struct survey_node *source,
-	const xmlNode *vm, const char *name)
+static void require_group(const struct join *join, const struct target *target,
+	const struct survey_node *source, const xmlNode *vm, const char *name)
 {
 	const struct words holders = host_list_holders(vm);
 	const struct host_group *group = host_find_group(&source->facts, name);
 	const struct host_group *own = host_find_group(&target->node->facts, name);
 
-	group = group ? group : survey_find_group(target->survey, &holders, name);
+	group = group ? group : survey_find_group(join->survey, &holders, name);
 	if (!group)
 		fprintf(target->table, "missing - '%s' does not see volume group '%s'\n",
 			source->name, name);
@@ -162,7 +161,7 @@ static void require_marks(const struct join *join, const struct target *target,
 	bool has_others = false;
 
 	for (int i = 0; i < holders.count; i++) {
-		const struct survey_node *node = survey_find(target->survey, holders.word[i]);
+		const struct survey_node *node = survey_find(join->survey, holders.word[i]);
 
 		if (node == target->node)
 			continue;
@@ -185,7 +184,7 @@ static void require_storage(const struct join *join, const struct target *target
 {
 	const xmlNode *list = host_list_find(vm);
 	bool is_pool = list && host_list_kind(list) == HOST_LIST_POOL;
-	bool is_new = !join_is_listed(list, target->node->name) && vm_needs_are_checkable(vm);
+	bool is_new = !host_list_entry(list, target->node->name) && vm_needs_are_checkable(vm);
 	const char *activated = guest_resource_group(vm);
 
 	if (is_new && needs->has_local_firmware)
@@ -194,7 +193,7 @@ static void require_storage(const struct join *join, const struct target *target
 			xml_get(vm, "id"));
 	for (int i = 0; i < needs->groups.count; i++)
 		if (is_pool || is_new || strcmp(needs->groups.word[i], activated) == 0)
-			require_group(target, source, vm, needs->groups.word[i]);
+			require_group(join, target, source, vm, needs->groups.word[i]);
 	if (is_pool)
 		require_all(target, "shared", "-", &needs->files);
 	if (needs->files.count)
@@ -208,7 +207,7 @@ static void require_storage(const struct join *join, const struct target *target
 /* `vm` is in join->future. A definition outside /etc may be on storage that is not mounted. */
 static void require_vm(const struct join *join, struct target *target, const xmlNode *vm)
 {
-	const struct survey_node *source = find_source(join, target, vm);
+	const struct survey_node *source = find_source(join, vm);
 	const char *path = survey_definition_path(vm), *uri = hypervisor_resource_uri(vm);
 	const char *definition, *trial;
 	struct vm_needs needs;
@@ -224,12 +223,12 @@ static void require_vm(const struct join *join, struct target *target, const xml
 	if (strpbrk(uri, " \n"))
 		uri = host_libvirt_uri(&target->node->facts);
 	if (strncmp(path, "/etc/", 5) == 0)
-		send_file(target, source, path);
+		send_file(join, target, source, path);
 	if (vm_needs_other_resources(vm)) /* which provide the rest only where they run */
 		return;
 	fprintf(target->table, "path - %s\n", path);
 	if (needs.seed && survey_has_seed(source, needs.seed))
-		send_file(target, source, needs.seed);
+		send_file(join, target, source, needs.seed);
 	require_storage(join, target, source, vm, &needs);
 	lines = vm_needs_select(&needs, NEED_ALL);
 	for (int i = 0; i < lines.count; i++)
@@ -270,10 +269,10 @@ static const xmlNode *find_vacancy(
 	const struct join *join, const struct target *target, const xmlNode *vm)
 {
 	const xmlNode *list = host_list_find(vm), *vacancy = host_vacancy_find(list);
-	const struct survey_node *source = vacancy ? find_source(join, target, vm) : NULL;
+	const struct survey_node *source = vacancy ? find_source(join, vm) : NULL;
 
-	if (!source || !join_is_listed(list, source->name) || target->node->host != join->joining ||
-		join_is_listed(list, target->node->name) ||
+	if (!source || !host_list_entry(list, source->name) ||
+		target->node->host != join->joining || host_list_entry(list, target->node->name) ||
 		!join_is_in_zone(list, target->node->name) || !vm_needs_are_checkable(vm) ||
 		vm_needs_read(vm, survey_definition(source, vm)).has_host_device)
 		return NULL;
@@ -317,7 +316,7 @@ static void consider(
 	const xmlNode *vacancy = find_vacancy(join, target, primitive);
 	const char *ban = vacancy ? xml_get(vacancy, "id") : find_ban(join, primitive, node);
 
-	if (!join_is_listed(list, host)) {
+	if (!host_list_entry(list, host)) {
 		if (host_list_kind(list) == HOST_LIST_POOL
 				? join_is_in_zone(list, host)
 				: vacancy || has_replicas(join, target, primitive))
@@ -330,7 +329,7 @@ static void consider(
 			target->fixed =
 				arena_printf("%s %s", target->fixed ? target->fixed : "", id);
 	}
-	if (!*constraints && !(ban && join_is_listed(list, host)))
+	if (!*constraints && !(ban && host_list_entry(list, host)))
 		return;
 	if (*constraints && constraints_forbid(cib_find_primitive(trial, id), host)) {
 		cli_report(
@@ -355,7 +354,7 @@ static void check_target(struct join *join, struct target *target)
 	xmlNode *trial = join_lasting_cib(join->future.cib);
 	struct arena_text text;
 
-	target->files = arena_alloc((size_t)target->survey->count * sizeof(*target->files));
+	target->files = arena_alloc((size_t)join->survey->count * sizeof(*target->files));
 	target->table = arena_text_open(&text);
 	/* A VM may run only where its DRBD resources may, so these come first. */
 	cib_each_of_agent (mirror, join->future.cib, mirror_agents)
@@ -376,7 +375,7 @@ void join_check_pool(struct join *join)
 
 		if (!node->host || !node->host->is_named || !node->is_vm_host)
 			continue;
-		pool.target[pool.count] = (struct target){ .survey = join->survey, .node = node };
+		pool.target[pool.count] = (struct target){ .node = node };
 		check_target(join, &pool.target[pool.count++]);
 	}
 }
@@ -396,8 +395,8 @@ static void plan_target(struct join *join, const struct target *target)
 	struct words archives = { 0 };
 	struct plan_step *step;
 
-	for (int i = 0; i < target->survey->count; i++) {
-		const struct survey_node *source = &target->survey->node[i];
+	for (int i = 0; i < join->survey->count; i++) {
+		const struct survey_node *source = &join->survey->node[i];
 
 		if (!target->files[i])
 			continue;

@@ -21,17 +21,6 @@ static bool changes_zone(const xmlNode *before, const xmlNode *after, const char
 		cib_node_by_name(after, name), cib_zone(cib_node_by_name(before, name)));
 }
 
-static void delete_entry(struct join *join, const xmlNode *list, const char *host)
-{
-	const xmlNode *own =
-		draft_child(draft_section(join->future.cib, "constraints"), xml_get(list, "id"));
-	xmlNode *entry = xml_child(xml_child(own, "rule"), "expression");
-
-	while (entry && !host_name_equal(xml_get(entry, "value"), host))
-		entry = xml_next(entry, "expression");
-	xml_remove(entry);
-}
-
 /* True if another of the hosts stays in the old zone of this one. */
 static bool leaves_others(
 	const xmlNode *before, const xmlNode *after, const struct words *hosts, const char *host)
@@ -49,6 +38,7 @@ static enum exit_code release_vm(struct join *join, const xmlNode *old, const xm
 	const xmlNode *before = xmlDocGetRootElement(old->doc),
 		      *after = xmlDocGetRootElement(vm->doc);
 	const xmlNode *list = host_list_find(vm);
+	const xmlNode *constraints = draft_section(join->future.cib, "constraints");
 	bool is_pool = list && host_list_kind(list) == HOST_LIST_POOL;
 	const struct words hosts = host_list_of(old), holders = host_list_holders(old);
 	struct words kept = { 0 };
@@ -64,7 +54,8 @@ static enum exit_code release_vm(struct join *join, const xmlNode *old, const xm
 		if (stays)
 			words_add(&kept, host);
 		else if (is_pool)
-			delete_entry(join, list, host);
+			xml_remove((xmlNode *)host_list_entry(
+				draft_child(constraints, xml_get(list, "id")), host));
 		else
 			host_list_write_ban(
 				join->future.cib, vm, cib_node_by_name(after, host), HOST_BAN_ZONE);

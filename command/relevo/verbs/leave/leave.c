@@ -185,7 +185,6 @@ static enum exit_code find_remaining_hosts(struct leave *leave)
 	if (node.element)
 		leave->name = node.name;
 	leave->online = node.online;
-	leave->remaining = "";
 	leave->is_qnetd = !node.element && is_qnetd_host(leave);
 	known = node.element || leave->is_qnetd;
 	if (plan_check_hosts(corosync_conf_count(leave->conf)) != EXIT_OK)
@@ -210,10 +209,9 @@ static enum exit_code find_remaining_hosts(struct leave *leave)
 			return cli_error(0, "start it, or remove it first",
 				"nothing was done: '%s' is off, and would keep the old configuration",
 				nodes[i].name);
-		leave->host[leave->count++] = arena_printf("%s", nodes[i].name);
-		leave->remaining = arena_printf(
-			"%s%s%s", leave->remaining, *leave->remaining ? " " : "", nodes[i].name);
+		leave->host[leave->count++] = names.word[i];
 	}
+	leave->remaining = words_join(&(struct words){ leave->host, leave->count }, " ");
 	return EXIT_OK;
 }
 
@@ -427,17 +425,16 @@ static bool may_gain_quorum(const struct leave *leave)
 /* Tests whether root can log in to the host. If not, the host must be off. */
 static enum exit_code probe_leaving_host(struct leave *leave)
 {
-	struct deadline deadline = deadline_in(SSH_TIMEOUT_MS);
-	struct host_call call = { .host = leave->name, .commands = shell_command("uname -n") };
+	char why[REASON_MAX];
+	auto_free char *uname =
+		host_run(leave->self, leave->name, shell_command("uname -n"), SSH_TIMEOUT_MS, why);
 
-	host_call_all(leave->self, &call, 1, &deadline);
 	leave->leaving.host = leave->name;
-	leave->is_reachable = call.status == 0;
+	leave->is_reachable = uname != NULL;
 	if (leave->is_reachable)
-		sscanf(call.text, "%255s", leave->leaving.name);
-	free(call.text);
+		sscanf(uname, "%255s", leave->leaving.name);
 	if (leave->online && !leave->is_reachable)
-		return cli_error(0, NULL, "nothing was done: %s", call.why);
+		return cli_error(0, NULL, "nothing was done: %s", why);
 	if (!leave->is_reachable && !is_wiped && may_gain_quorum(leave))
 		return cli_error(0, "wipe or unplug its disks, then --is-wiped",
 			"nothing was done: '%s' is off; if it boots with its old configuration, it can gain quorum and fence %s",
