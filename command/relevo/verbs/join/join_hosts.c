@@ -236,8 +236,7 @@ static void read_addresses(struct join_host *host)
 
 		if (strstr(line, " secondary ") || strstr(line, " temporary ") ||
 			strstr(line, " deprecated ") ||
-			sscanf(line, "%*s %63s %*s %63s", address.interface, address.text) !=
-				2 ||
+			sscanf(line, "%*s %63s %*s %63s", address.interface, address.text) != 2 ||
 			prefix_parse(address.text, &address.network) < 0)
 			continue;
 		address.text[strcspn(address.text, "/")] = '\0';

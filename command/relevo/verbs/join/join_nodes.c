@@ -9,12 +9,12 @@
 #include "cluster/cib_draft.h"
 #include "cluster/constraints.h"
 #include "cluster/memory_use.h"
+#include "guest/host_list.h"
 #include "guest/vm_needs.h"
 #include "remote/cib_steps.h"
 #include "verbs/join/join_future.h"
 #include "verbs/join/join_roles.h"
 #include "verbs/join/join_survey.h"
-#include "verbs/join/join_zone.h"
 
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_."
 #define NAME_LENGTH_MAX 63
@@ -29,7 +29,8 @@ static struct {
 	const char *update, *strategy; /* of the CIB, or NULL */
 	struct words lines;            /* for the description of the plan */
 	const char *unbalanced;        /* why the strategy is not set, or NULL */
-	bool changes_member;           /* an option changes a node that may run resources */
+	struct cib_draft releases; /* of the lists and bans of the VMs; zeroed if no zone changes */
+	bool changes_member;       /* an option changes a node that may run resources */
 } nodes;
 
 static enum exit_code check_name(const char *option, const char *name)
@@ -162,6 +163,101 @@ static void update_nodes(struct join *join)
 	nodes.update = draft_take_update(&join->future);
 }
 
+static bool changes_zone(const xmlNode *before, const xmlNode *after, const char *name)
+{
+	return !cib_is_in_zone(
+		cib_node_by_name(after, name), cib_zone(cib_node_by_name(before, name)));
+}
+
+/* True if another of the hosts stays in the old zone of this one. */
+static bool leaves_others(
+	const xmlNode *before, const xmlNode *after, const struct words *hosts, const char *host)
+{
+	for (int i = 0; i < hosts->count; i++)
+		if (cib_is_in_zone(cib_node_by_name(after, hosts->word[i]),
+			    cib_zone(cib_node_by_name(before, host))))
+			return true;
+	return false;
+}
+
+/* `old` and `vm` are the VM before and after. Without a zone rule it follows all of its hosts. */
+static enum exit_code release_vm(struct join *join, const xmlNode *old, const xmlNode *vm)
+{
+	const xmlNode *before = xmlDocGetRootElement(old->doc),
+		      *after = xmlDocGetRootElement(vm->doc);
+	const xmlNode *list = host_list_find(vm);
+	const xmlNode *constraints = draft_section(join->future.cib, "constraints");
+	bool is_pool = list && host_list_kind(list) == HOST_LIST_POOL;
+	const struct words hosts = host_list_of(old), holders = host_list_holders(old);
+	struct words kept = { 0 };
+
+	for (int i = 0; i < holders.count && hosts.count; i++) {
+		const char *host = holders.word[i];
+		bool stays = !changes_zone(before, after, host) ||
+			     !(constraints_forbid(vm, host) ||
+				     leaves_others(before, after, &hosts, host));
+
+		if (stays && !words_contain(&hosts, host))
+			continue;
+		if (stays)
+			words_add(&kept, host);
+		else if (is_pool)
+			xml_remove((xmlNode *)host_list_entry(
+				draft_child(constraints, xml_get(list, "id")), host));
+		else
+			host_list_write_ban(
+				join->future.cib, vm, cib_node_by_name(after, host), HOST_BAN_ZONE);
+	}
+	if (hosts.count && !kept.count)
+		return cli_error(0, "add another host to its zone first, or relevo remove it",
+			"nothing was done: with this zone, '%s' could run nowhere",
+			xml_get(vm, "id"));
+	if (hosts.count > 1 && kept.count == 1)
+		cli_report("warning", "'%s' will have only the host '%s', and cannot fail over",
+			xml_get(vm, "id"), kept.word[0]);
+	return EXIT_OK;
+}
+
+static enum exit_code release_vms(struct join *join, const xmlNode *before)
+{
+	const xmlNode *old = join_lasting_cib(before), *new = join_lasting_cib(join->future.cib);
+
+	cib_each_of_agent (vm, new, guest_agents)
+		if (release_vm(join, cib_find_primitive(old, xml_get(vm, "id")), vm) != EXIT_OK)
+			return EXIT_REFUSED;
+	nodes.releases = draft_begin(join->future.cib);
+	nodes.releases.base = join->future.base;
+	draft_advance(&join->future);
+	return EXIT_OK;
+}
+
+/*
+ * Takes a member that changes its zone away from the VMs of its old zone. join->future has the new
+ * zones, and `before` the old ones. Refuses if a VM would stop or move.
+ *
+ * A zone rule alone would not do. A VM of the hosts without a zone has none, and a host that
+ * returns to its zone may have outdated definitions.
+ */
+static enum exit_code check_zones(struct join *join, const xmlNode *before)
+{
+	const char *member = NULL, *disruption;
+
+	for (int i = 0; i < join->count; i++)
+		if (join->host[i].was_member &&
+			changes_zone(before, join->future.cib, join->host[i].name))
+			member = join->host[i].name;
+	if (!member)
+		return EXIT_OK;
+	if (release_vms(join, before) != EXIT_OK)
+		return EXIT_REFUSED;
+	disruption = join_find_disruption(before, join->future.cib, false);
+	if (!disruption)
+		return EXIT_OK;
+	return cli_error(0, "relevo move or relevo drain takes the VMs off the host first",
+		"nothing was done: with '%s' in zone '%s', %s", member, join_options.zone,
+		disruption);
+}
+
 /* Why a host could no longer run one of its VMs if utilization counted, or NULL. */
 static const char *find_missing_utilization(const xmlNode *cib, const char *host)
 {
@@ -250,7 +346,7 @@ enum exit_code join_check_nodes(struct join *join)
 
 	if (code == EXIT_OK) {
 		update_nodes(join);
-		code = join_check_zones(join, before);
+		code = check_zones(join, before);
 	}
 	if (code == EXIT_OK && nodes.changes_member)
 		disruption = join_find_disruption(before, join->future.cib, true);
@@ -272,7 +368,11 @@ void join_describe_nodes(void)
 
 void join_plan_nodes(struct join *join)
 {
-	join_plan_zones(join);
+	struct plan_step *step =
+		nodes.releases.cib ? plan_commit_draft(&join->plan, &nodes.releases, NULL) : NULL;
+
+	if (step)
+		step->title = "taking the hosts out of their old zone";
 	plan_commit_update(&join->plan, nodes.update, NULL);
 	plan_commit_update(&join->plan, nodes.strategy, NULL);
 	if (nodes.unbalanced)
