@@ -161,10 +161,7 @@ struct commands edit_delete_each(const struct words *xpaths)
 
 struct commands edit_delete(const char *xpath)
 {
-	struct words xpaths = { 0 };
-
-	words_add(&xpaths, xpath);
-	return edit_delete_each(&xpaths);
+	return edit_delete_each(&(struct words){ &xpath, 1 });
 }
 
 struct commands edit_merge_section(const xmlNode *section)

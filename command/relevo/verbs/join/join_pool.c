@@ -52,10 +52,8 @@ static const char *extend_list(xmlNode *trial, const xmlNode *list, const xmlNod
 	const char *id = xml_get(list, "rsc"), *host = xml_get(node, "uname"), *text = "";
 	xmlNode *update = draft_begin(NULL).cib,
 		*constraints = draft_section(update, "constraints");
-	struct words hosts = { 0 };
 
-	words_add(&hosts, host);
-	host_list_write(constraints, id, host_list_kind(list), &hosts);
+	host_list_write(constraints, id, host_list_kind(list), &(struct words){ &host, 1 });
 	if (cib_is_opt_in(trial))
 		xml_add(constraints, "rsc_location", "id",
 			arena_printf("%s.may-run-on.%s", id, xml_get(node, "id")), "rsc", id,

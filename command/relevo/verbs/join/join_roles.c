@@ -68,15 +68,9 @@ static enum exit_code check_role_change(const struct join *join, const struct jo
 static enum exit_code check_local_director(struct join *join)
 {
 	const struct words *named = words_split(join_names(join, JOIN_NAMED));
-	bool sets_up_vms = false;
 
-	if (!join->local->is_director || !join->cib)
-		return EXIT_OK;
-	for (int i = 0; i < join->count; i++)
-		sets_up_vms |= join->host[i].is_named && join->host[i].runs_guests;
 	cib_each_node (node, join->cib)
-		if (sets_up_vms && cib_memory(node) >= 0 &&
-			!words_contain(named, xml_get(node, "uname")))
+		if (cib_memory(node) >= 0 && !words_contain(named, xml_get(node, "uname")))
 			return cli_error(0, arena_printf("run it on '%s'", xml_get(node, "uname")),
 				"nothing was done: '%s' is a director, and cannot set up a VM host",
 				join->self);
@@ -100,7 +94,7 @@ enum exit_code join_assign_roles(struct join *join)
 	/* Directors alone change nothing for VMs. */
 	for (int i = 0; i < join->count && !names_vm_host; i++)
 		join->host[i].runs_guests = false;
-	return check_local_director(join);
+	return names_vm_host && join->local->is_director ? check_local_director(join) : EXIT_OK;
 }
 
 static void add_entry(struct words *xpaths, const xmlNode *member, const char *host)
