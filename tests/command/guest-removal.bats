@@ -260,9 +260,26 @@ steps() { # PATTERN
 	sed -i '2s/kvm-01/kvm-02/' bin/drbdsetup
 	plan remove shop --keep-disk
 	[ "$(steps 'lvremove|drbdadm down')" = "kvm-01 drbdadm kvm-02 drbdadm" ]
-	stand_in drbdsetup : # down, as the interrupted run has left it
+	stand_in drbdsetup : # down, which does not show that it has been down all the time
+	plan remove shop --keep-disk
+	[ -z "$(steps lvremove)" ]
+	replicas
 	plan remove shop --keep-disk
 	[ "$(steps lvremove)" = "kvm-02 lvremove /dev/vg/r0" ]
+	rm /etc/drbd.d/r0.res
+	stand_in drbdsetup :
+	plan remove shop --keep-disk
+	[ -z "$(steps lvremove)" ]
+}
+
+@test "remove deletes the fail counts of a VM without erasing its history" {
+	shop "$(drive /dev/vg/shop vda)"
+	sed -i "s|</status>|<node_state id='9' uname='kvm-01' in_ccm='true' crmd='online' join='member' expected='member'>\\
+		<transient_attributes id='9'><instance_attributes id='s9'><nvpair id='f9' name='fail-count-shop#monitor_10000' value='1'/>\\
+		</instance_attributes></transient_attributes></node_state>&|" cib.xml
+	plan remove shop
+	grep 'attrd_updater --node kvm-01 .*fail-count-shop#monitor_10000.* --delete' plan
+	run -1 grep -e --cleanup plan
 }
 
 @test "change removes a disk although another VM is based on a different one, and numbers a new disk" {

@@ -343,8 +343,8 @@ static void test_remove_keep(void)
 			!strstr(whole, "# on a\n" PROOF "lvremove"),
 		"a disk can stay where its guest runs");
 	ok(!replica, "but not half of a mirror that may lack data");
-	ok(again, "an earlier call that was cut off has taken the mirror down");
-	ok(!used, "... but its check does not count for a resource that is up again");
+	ok(!again, "the check of an interrupted run does not count for a resource that is down");
+	ok(!used, "nor for one that is up again");
 }
 
 static void test_remove_shared(void)

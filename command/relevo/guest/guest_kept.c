@@ -59,15 +59,15 @@ static bool is_plain_disk(const struct guest *guest, const struct host_volume *v
 	return false;
 }
 
-bool guest_is_up_alone(const struct guest *guest, const char *mirror)
+bool guest_is_disconnected(const struct guest *guest, const char *mirror)
 {
 	for (int i = 0; i < guest->count; i++) {
 		const struct drbd *state = drbd_host_state(&guest->facts[i], mirror);
 
-		if (state && !drbd_good_peer(state))
-			return true;
+		if (state && drbd_good_peer(state))
+			return false;
 	}
-	return false;
+	return true;
 }
 
 bool guest_keeps_volume(
@@ -84,8 +84,8 @@ bool guest_keeps_volume(
 		guest_find_group_sharer(guest, facts, volume->group))
 		return true;
 	if (is_given_up(guest, volume))
-		return replica && volume_same(replica->backing, volume->path) &&
-		       guest_is_up_alone(guest, replica->mirror);
+		return !replica || (volume_same(replica->backing, volume->path) &&
+					   guest_is_disconnected(guest, replica->mirror));
 	return !replica ||
 	       (volume_same(replica->backing, volume->path) && is_chosen(guest, replica));
 }

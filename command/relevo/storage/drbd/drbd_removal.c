@@ -47,38 +47,28 @@ void drbd_removal_plan(struct plan *plan, const struct guest *guest)
 	guest_plan_steps(plan, guest, &steps, "removing its disks", true);
 }
 
-/* True if a replica is still to be deleted, and either that one is up or the kept one is not good.
- */
-static bool risks_good_replica(const struct guest *guest, bool keep, const char *mirror)
+static bool deletes_replica(const struct guest *guest, const char *mirror)
 {
-	bool deletes = false, is_doubtful = false;
-
 	guest_each_replica (replica, guest) {
 		const struct host_volume *volume =
 			host_find_volume(replica->host, replica->backing);
-		const struct drbd *state;
-		bool is_kept;
 
-		if (!volume || strcmp(replica->mirror, mirror) != 0)
-			continue;
-		is_kept = guest_keeps_volume(
-			guest, keep, (int)(replica->host - guest->facts), volume);
-		deletes |= !is_kept;
-		state = drbd_host_state(replica->host, mirror);
-		if (state)
-			is_doubtful |= !is_kept || state->disk != DRBD_UPTODATE;
+		if (volume && strcmp(replica->mirror, mirror) == 0 &&
+			!guest_keeps_volume(
+				guest, true, (int)(replica->host - guest->facts), volume))
+			return true;
 	}
-	return deletes && is_doubtful;
+	return false;
 }
 
 /*
- * The replica that --keep-disk leaves must be UpToDate, because the other one is removed. An
- * interrupted run has already checked that, which holds only if the resource has been down since.
+ * The replica that --keep-disk leaves must be UpToDate, because the other one is removed. The
+ * check of an interrupted run does not count, because the resource may have been up since.
  */
 static bool needs_sync(const struct guest *guest, bool keep, const char *mirror)
 {
-	return keep && (!guest_find_tagged(guest, -1, GUEST_TAG_KEPT) ||
-			       risks_good_replica(guest, keep, mirror));
+	return keep &&
+	       (!guest_find_tagged(guest, -1, GUEST_TAG_KEPT) || deletes_replica(guest, mirror));
 }
 
 /* The hosts whose replica of a resource stays with --keep-disk, "a" or "a b". */
@@ -145,7 +135,7 @@ enum exit_code drbd_removal_check(struct plan *plan, const struct guest *guest, 
 			guest->mirror[i], list_keeping_hosts(guest, guest->mirror[i]));
 
 		if (keep && guest_find_tagged(guest, -1, GUEST_TAG_REMOVING) &&
-			guest_is_up_alone(guest, guest->mirror[i]) &&
+			guest_is_disconnected(guest, guest->mirror[i]) &&
 			!needs_sync(guest, keep, guest->mirror[i]))
 			cli_report(guest->name,
 				"each remaining replica of '%s' stays, because it may have been written since the interruption",
