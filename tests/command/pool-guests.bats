@@ -562,6 +562,18 @@ settings() {
 	has "$output" 'kvm-03 is back'
 }
 
+@test "hosts= does not return a VM to an outdated definition that it would not replace" {
+	pool "" "" ""
+	enter web --hosts=kvm-01,kvm-02
+	mkdir own stale
+	cp /etc/relevo/web.xml own/
+	sed -i "s|/etc/relevo/web.xml|$WORK/own/web.xml|" cib.xml
+	plan change web hosts=kvm-01,kvm-02,kvm-03
+	sed 's|<name>|<title>outdated</title>&|' own/web.xml >stale/web.xml
+	sed -i "s|\$hide|&[ \$2 != kvm-03 ] \|\| mount --bind $WORK/stale $WORK/own; |" bin/ssh
+	refused "differs between 'kvm-01' and 'kvm-03'" change web hosts=kvm-01,kvm-02,kvm-03
+}
+
 @test "the definition that a host has kept of an earlier VM blocks neither add nor hosts=" {
 	pool "" "" ""
 	enter web --hosts=kvm-01,kvm-02

@@ -11,13 +11,21 @@
 #include "guest/guest_read.h"
 #include "guest/placement/disk_marks.h"
 #include "guest/vm_needs.h"
+#include "remote/reply.h"
 
 #define ARCHIVE STATE_DIR "/change-%s.tar"
+
+/* A new host gets such a definition, and keeps a differing one beside it. It must have any other.
+ */
+static bool is_copied(const char *file)
+{
+	return strncmp(file, "/etc/", 5) == 0;
+}
 
 static enum exit_code check_host(
 	const struct guest *all, int source, int host, const struct vm_needs *needs)
 {
-	const char *name = all->hosts[host];
+	const char *name = all->hosts[host], *copy = reply_text(all->reply[host], "file");
 
 	if (all->facts[host].is_xen != all->facts[source].is_xen)
 		return cli_error(0, NULL, "'%s' and '%s' have different hypervisors", name,
@@ -25,6 +33,11 @@ static enum exit_code check_host(
 	if (guest_identify_domain(all, host) == GUEST_OTHER_DOMAIN)
 		return cli_error(
 			0, "rename it", "libvirt on '%s' has another VM '%s'", name, all->domain);
+	/* A host that the VM had before still has the definition of that time. */
+	if (!is_copied(all->file) && *copy &&
+		strcmp(copy, reply_text(all->reply[source], "file")) != 0)
+		return cli_error(0, "copy the present definition there",
+			"'%s' differs between '%s' and '%s'", all->file, all->hosts[source], name);
 	for (int i = 0; i < needs->groups.count; i++) {
 		struct words sharers =
 			guest_group_hosts(all, &all->facts[source], needs->groups.word[i]);
@@ -46,8 +59,7 @@ static enum exit_code check_hosts(
 						 "%s,%s", source, words_join(hosts, ",")) };
 
 	if (guest_read_new(&all, guest->id, &wish) != EXIT_OK ||
-		(strncmp(guest->file, "/etc/", 5) != 0 && /* otherwise it is replaced, and kept */
-			guest_check_own_definition(&all) != EXIT_OK) ||
+		(!is_copied(guest->file) && guest_check_own_definition(&all) != EXIT_OK) ||
 		guest_check_memory(&all, guest_defined_memory(guest->text)) != EXIT_OK)
 		return EXIT_REFUSED;
 	for (int i = 0; i < hosts->count; i++)
@@ -106,7 +118,7 @@ enum exit_code change_prepare_hosts(struct change *change, const struct words *h
 			guest->name);
 	if (check_hosts(guest, hosts, &needs) != EXIT_OK)
 		return EXIT_REFUSED;
-	if (strncmp(guest->file, "/etc/", 5) == 0)
+	if (is_copied(guest->file))
 		words_add(&files, guest->file);
 	if (needs.seed && guest_has_seed(guest, guest->source, needs.seed))
 		words_add(&files, needs.seed);
