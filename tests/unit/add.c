@@ -278,6 +278,8 @@ static void test_cluster(void)
 		"only --like has it wait for what g1 waits for");
 	ok(!strstr(like, "rsc=\"vip\""), "what follows g1 does not follow it");
 	ok(strstr(like, "name=\"memory\" value=\"1G\""), "and has the other one's memory");
+	ok(strstr(like, "name=\"host_memory\" value=\"2048\""),
+		"which is counted by the definition, if the other one still runs with less");
 	ok(!write_cluster("vip", NULL), "an id that exists is refused");
 }
 

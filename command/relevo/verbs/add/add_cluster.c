@@ -167,12 +167,17 @@ static void copy_sizes(const struct cib_entries *entries, const xmlNode *model, 
 static void copy_utilization(
 	const struct add *add, const struct cib_entries *entries, xmlNode *primitive)
 {
+	/* The agent's figure is that of the running model, whose next start may have more. */
+	bool is_outdated =
+		guest_counts_maximum(add->model) && cib_memory(add->model) < add->memory >> 20;
+
 	xml_each (set, add->model, "utilization")
 		xml_each (pair, set, "nvpair") {
 			const char *name = xml_get(pair, "name"), *value = xml_get(pair, "value");
 
-			if (!keeps_sizes() && (strcmp(name, "host_memory") == 0 ||
-						      strcmp(name, "hv_memory") == 0))
+			if (strcmp(name, "host_memory") == 0
+					? !keeps_sizes() || is_outdated
+					: !keeps_sizes() && strcmp(name, "hv_memory") == 0)
 				value = arena_printf("%lld", add->memory >> 20);
 			if (!keeps_sizes() && strcmp(name, "cpu") == 0)
 				value = arena_printf("%ld", add->vcpus);
