@@ -565,6 +565,7 @@ settings() {
 @test "hosts= does not return a VM to an outdated definition that it would not replace" {
 	pool "" "" ""
 	enter web --hosts=kvm-01,kvm-02
+	touch shared/web.qcow2
 	mkdir own stale
 	cp /etc/relevo/web.xml own/
 	sed -i "s|/etc/relevo/web.xml|$WORK/own/web.xml|" cib.xml
