@@ -59,13 +59,6 @@ static const struct param rows[] = {
 	{ .more = common_options },
 };
 
-/* The command that restores the present target-role of a resource. */
-static struct commands restore_role(const xmlNode *resource)
-{
-	return edit_meta(EDIT_VERBOSE, xml_get(resource, "id"), "target-role",
-		cib_option(resource, "meta_attributes", "target-role"));
-}
-
 /*
  * Number 0 is the VM's resource, and the others are its DRBD resources with their clones; or NULL.
  */
@@ -96,7 +89,8 @@ static void plan_stop(struct plan *plan, const struct guest *guest, int first, i
 		if (!resource)
 			continue;
 		shell_append(&step->run, edit_meta(EDIT_VERBOSE, id, "target-role", "Stopped"));
-		undo = restore_role(resource);
+		undo = edit_meta(EDIT_VERBOSE, id, "target-role",
+			cib_option(resource, "meta_attributes", "target-role"));
 		shell_append(&undo, step->undo);
 		step->undo = undo;
 		cib_each_part (part, resource)
@@ -448,25 +442,19 @@ static void describe_plan(const struct guest *guest)
 			guest_hypervisor(guest) == &hypervisor_xen ? " or xl create" : "");
 }
 
-static enum exit_code check_drain(const struct guest *guest)
+/* The plan deletes the disks once Pacemaker has stopped the VM and its DRBD resources. */
+static enum exit_code check_resources(const struct guest *guest)
 {
 	struct words ids = { 0 };
+	enum exit_code code;
 
 	for (int i = 0; i <= guest->mirrors; i++)
 		words_add(&ids, xml_get(find_resource(guest, i), "id"));
-	return drain_check_removal(guest->cib, guest->name, &ids);
-}
-
-/* The plan deletes the disks once Pacemaker has stopped the VM and its DRBD resources. */
-static enum exit_code check_managed(const struct guest *guest)
-{
-	enum exit_code code = EXIT_OK;
-
-	for (int i = 0; guest->primitive && i <= guest->mirrors && code == EXIT_OK; i++)
-		if (find_resource(guest, i))
+	code = drain_check_removal(guest->cib, guest->name, &ids);
+	for (int i = 0; guest->primitive && i < ids.count && code == EXIT_OK; i++)
+		if (*ids.word[i])
 			code = fitness_require_stoppable(xmlDocGetRootElement(guest->cib),
-				monitor_status(guest->monitor),
-				xml_get(find_resource(guest, i), "id"));
+				monitor_status(guest->monitor), ids.word[i]);
 	return code;
 }
 
@@ -478,9 +466,7 @@ enum exit_code remove_plan(struct plan *plan, const struct guest *guest)
 	if (code == EXIT_OK)
 		code = check_removal(guest);
 	if (code == EXIT_OK)
-		code = check_drain(guest);
-	if (code == EXIT_OK)
-		code = check_managed(guest);
+		code = check_resources(guest);
 	if (code != EXIT_OK)
 		return code;
 	proof = storage_prove_removal(plan, guest, NULL, options.keep);
