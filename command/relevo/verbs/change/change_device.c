@@ -59,13 +59,13 @@ static xmlNode *add_nic(const xmlDoc *document, const char *address)
 	const xmlNode *first = xml_child(devices, "interface");
 	const char *model = xml_get(xml_child(first, "model"), "type");
 	const char *standard = hypervisor_of_domain(xmlDocGetRootElement(document))->nic_model;
-	xmlNode *nic = xmlNewNode(NULL, TEXT("interface"));
+	xmlNode *nic;
 
+	xmlAddChild(devices, xmlNewText(TEXT("  ")));
+	nic = xml_add(devices, "interface", NULL);
 	xml_add(nic, "mac", "address", address, NULL);
 	if (standard)
 		xml_add(nic, "model", "type", *model ? model : standard, NULL);
-	xmlAddChild(devices, xmlNewText(TEXT("  ")));
-	xmlAddChild(devices, nic);
 	xmlAddChild(devices, xmlNewText(TEXT("\n  ")));
 	return nic;
 }
@@ -178,8 +178,8 @@ static enum exit_code attach_nic(
 	return EXIT_OK;
 }
 
-/* Returns false if neither a definition on any host nor the running VM has the NIC. */
-static bool detach_nic(
+/* The NIC may be left only in the definition on another host, or in the running VM. */
+static enum exit_code detach_nic(
 	struct change *change, const xmlDoc *definition, const xmlDoc *running, const char *address)
 {
 	xmlNode *nic = find_nic(definition, address);
@@ -187,14 +187,15 @@ static bool detach_nic(
 
 	if (!nic && !plugged && !change->goal &&
 		!is_in_other_definition(&change->guest, find_nic, address))
-		return false;
+		return cli_error(0, "the addresses are in its file",
+			"'%s' has no network card '%s'", change->guest.name, address);
 	change->goal = address;
 	change_describe(change, "net", "no card %s any more, %s", address,
 		running ? "now" : "at its next start");
 	if (plugged)
 		plan_hotplug(change, &change->plan, plugged, false);
 	xml_remove(nic);
-	return true;
+	return EXIT_OK;
 }
 
 static xmlNode *find_target(const xmlDoc *document, const char *name)
@@ -329,15 +330,6 @@ static enum exit_code add_disk(struct change *change, const struct change_reques
 	return code;
 }
 
-/* To confirm, the user must type the names of all disks that are removed. */
-static void require_confirmation(struct change *change, const char *name)
-{
-	const char *before = change->plan.confirm;
-
-	change->plan.confirm =
-		arena_printf("%s%s%s", before ? before : "", before ? " " : "", name);
-}
-
 static enum exit_code plan_unplug_disk(struct change *change, const xmlNode *disk)
 {
 	const xmlNode *target = xml_child(disk, "target");
@@ -388,7 +380,10 @@ static enum exit_code remove_disk(struct change *change, const struct change_req
 		return EXIT_REFUSED;
 	if (storage_remove_disk(change_disks(change), proof, request->disk, &is_deleted) != EXIT_OK)
 		return EXIT_REFUSED;
-	require_confirmation(change, request->disk);
+	/* To confirm, the user must type the names of all disks that are removed. */
+	change->plan.confirm = change->plan.confirm
+				       ? arena_printf("%s %s", change->plan.confirm, request->disk)
+				       : arena_printf("%s", request->disk);
 	if (!disk) {
 		change_describe(
 			change, request->disk, "the leftovers of an earlier run are removed");
@@ -419,9 +414,8 @@ enum exit_code change_devices(struct change *change, const struct change_request
 		code = remove_disk(change, request, definition, running);
 	else if (request->kind == CHANGE_ADD_NIC)
 		code = attach_nic(change, definition, running, request->argument);
-	else if (!detach_nic(change, definition, running, request->argument))
-		code = cli_error(0, "the addresses are in its file",
-			"'%s' has no network card '%s'", change->guest.name, request->argument);
+	else
+		code = detach_nic(change, definition, running, request->argument);
 	change->definition = code == EXIT_OK ? arena_own(xml_write(definition)) : NULL;
 	return code;
 }

@@ -33,47 +33,31 @@ static bool find_pending_resize(const struct guest *guest, const struct change_r
 }
 
 /*
- * The tag that records a resize: its increment and target size. The tag of an interrupted run is
- * reused, however this request is written, so that the last step removes it.
+ * Completes the request with what an interrupted run has recorded. Its tag is reused, however this
+ * request is written, so that the last step removes it.
  */
-static const char *format_resize_tag(
-	const struct guest *guest, const struct change_request *request, long long target)
-{
-	long long increment = request->relative ? request->amount : 0;
-
-	find_pending_resize(guest, request, &increment, &target);
-	return guest_tag(
-		guest, arena_printf(".%s.by-%lld.to-%lld", request->disk, increment, target));
-}
-
-/* Determines the disk's new size, or reports why it cannot. */
 static enum exit_code choose_target_size(const struct change *change,
-	const struct change_request *request, long long current, long long *ret)
+	const struct change_request *request, long long current, struct grown_disk *ret)
 {
 	const struct guest *guest = &change->guest;
-	long long increment, pending_target;
+	long long increment = request->relative ? request->amount : 0;
 
-	*ret = request->relative ? current + request->amount : request->amount;
-	if (find_pending_resize(guest, request, &increment, &pending_target)) {
-		if (request->relative ? increment != request->amount
-				      : pending_target != request->amount)
-			return cli_error(0, NULL,
-				"an earlier change of '%s' to %s was interrupted: relevo change %s %s=%lld completes it",
-				request->disk, format_size(pending_target), guest->name,
-				request->disk, pending_target);
-		*ret = pending_target; /* may be below the present size, because LVM rounds to
-					  extents */
-		return EXIT_OK;
-	}
-	if (change->goal) {
-		long long goal = strtoll(change->goal, NULL, 10);
-
-		*ret = goal > current ? goal : current;
-	}
-	if (*ret < current)
+	ret->target = request->relative ? current + request->amount : request->amount;
+	ret->is_resumed = find_pending_resize(guest, request, &increment, &ret->target);
+	if (ret->is_resumed && request->amount != (request->relative ? increment : ret->target))
+		return cli_error(0, NULL,
+			"an earlier change of '%s' to %s was interrupted: relevo change %s %s=%lld completes it",
+			request->disk, format_size(ret->target), guest->name, request->disk,
+			ret->target);
+	if (!ret->is_resumed && change->goal)
+		ret->target = atoll(change->goal) > current ? atoll(change->goal) : current;
+	/* A recorded target may be below the present size, because LVM rounds to extents. */
+	if (!ret->is_resumed && ret->target < current)
 		return cli_error(0, "its data would be truncated",
 			"'%s' has %s and cannot be made smaller", request->disk,
 			format_size(current));
+	ret->tag = guest_tag(
+		guest, arena_printf(".%s.by-%lld.to-%lld", request->disk, increment, ret->target));
 	return EXIT_OK;
 }
 
@@ -103,9 +87,10 @@ enum exit_code change_disk_size(struct change *change, const struct change_reque
 	const struct guest *guest = &change->guest;
 	const struct guest_disk *disk = guest_find_disk(guest, request->disk);
 	char list[NAME_LIST_MAX] = "";
-	bool is_resumed, is_live;
+	struct grown_disk grown = { .disk = disk };
+	bool is_live;
 	enum exit_code code;
-	long long current, target, increment, pending_target;
+	long long current;
 
 	for (int i = 0; i < guest->disks; i++)
 		name_list_add(list, "it has ", guest->disk[i].name);
@@ -118,21 +103,16 @@ enum exit_code change_disk_size(struct change *change, const struct change_reque
 			"a disk grows while its guest runs, and '%s' does not", guest->name);
 	code = check_backend(guest, disk, &is_live);
 	if (code == EXIT_OK)
-		code = choose_target_size(change, request, current, &target);
+		code = choose_target_size(change, request, current, &grown);
 	if (code != EXIT_OK)
 		return code;
-	change->goal = arena_printf("%lld", target);
-	is_resumed = find_pending_resize(guest, request, &increment, &pending_target);
-	if (target == current && !is_resumed) {
+	change->goal = arena_printf("%lld", grown.target);
+	if (grown.target == current && !grown.is_resumed) {
 		change_describe(change, disk->name, "has %s already", format_size(current));
 		return EXIT_OK;
 	}
-	change->disks.new_size = target;
-	code = storage_of_disk(disk)->grow_disk(
-		change_disks(change), &(struct grown_disk){ .disk = disk,
-					      .target = target,
-					      .tag = format_resize_tag(guest, request, target),
-					      .is_resumed = is_resumed });
+	change->disks.new_size = grown.target;
+	code = storage_of_disk(disk)->grow_disk(change_disks(change), &grown);
 	change_describe(change, disk->name, "%s %s. It cannot be made smaller again.",
 		change_format_transition(format_size(current), format_size(change->disks.new_size)),
 		is_live ? "now" : "at its next start");

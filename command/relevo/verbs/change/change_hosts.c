@@ -69,11 +69,6 @@ static enum exit_code check_hosts(
 	return guest_check_equal_cpus(&all, guest->xml);
 }
 
-static void require(struct commands *checks, const char *kind, const char *detail, const char *name)
-{
-	shell_add(checks, "relevo_check_need %s %s %s", kind, detail, name);
-}
-
 /* `files` are yet to be copied. Not each libvirt reports on UEFI, so the trial decides on that. */
 static void plan_checks(struct change *change, const char *hosts, const struct vm_needs *needs,
 	const struct words *files)
@@ -82,15 +77,16 @@ static void plan_checks(struct change *change, const char *hosts, const struct v
 	struct commands checks = { 0 };
 
 	for (int i = 0; i < needs->groups.count; i++)
-		require(&checks, "group", "-", needs->groups.word[i]);
+		shell_add(&checks, "relevo_check_need group - %s", needs->groups.word[i]);
 	for (int i = 0; i < needs->files.count; i++)
-		require(&checks, "shared", "-", needs->files.word[i]);
+		shell_add(&checks, "relevo_check_need shared - %s", needs->files.word[i]);
 	if (!words_contain(files, guest->file))
-		require(&checks, "path", "-", guest->file);
+		shell_add(&checks, "relevo_check_need path - %s", guest->file);
 	for (const struct vm_need *need = needs->list; need; need = need->next)
 		if (!(need->classes & NEED_UNMANAGED) && strcmp(need->kind, "uefi") != 0 &&
 			!words_contain(files, need->name))
-			require(&checks, need->kind, need->detail, need->name);
+			shell_add(&checks, "relevo_check_need %s %s %s", need->kind, need->detail,
+				need->name);
 	shell_add(&checks, "relevo_check_definition %s", guest->uri);
 	plan_add_check(&change->plan, hosts, "the VM could not start", checks)->input =
 		arena_printf("%s\n", vm_needs_trial(guest->text, false));

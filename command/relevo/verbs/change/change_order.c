@@ -14,11 +14,6 @@
 
 #define ID_PREFIX "relevo-order-"
 
-static const xmlNode *find_constraints(const xmlNode *cib)
-{
-	return xml_child(cib_configuration(cib), "constraints");
-}
-
 /* True if orderings of any kind lead from `first` to `then`, which are top-level resources. */
 static bool precedes(const xmlNode *cib, const xmlNode *first, const xmlNode *then)
 {
@@ -26,7 +21,7 @@ static bool precedes(const xmlNode *cib, const xmlNode *first, const xmlNode *th
 
 	words_add(&reached, xml_get(first, "id"));
 	for (int i = 0; i < reached.count; i++)
-		xml_each (order, find_constraints(cib), "rsc_order") {
+		xml_each (order, xml_child(cib_configuration(cib), "constraints"), "rsc_order") {
 			const char *next = xml_get(cib_find_top(cib, xml_get(order, "then")), "id");
 
 			if (xml_is(cib_find_top(cib, xml_get(order, "first")), "id",

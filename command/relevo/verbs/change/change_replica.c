@@ -307,7 +307,7 @@ static enum exit_code check_move(struct replica_move *move, struct plan *plan)
 	code = replica_check_target(move, plan);
 	if (code != EXIT_OK)
 		return code;
-	preview = arena_own_xml(replica_cib_preview(move));
+	preview = replica_cib_preview(move);
 	code = replica_cib_check(move, preview);
 	if (code == EXIT_OK)
 		warn(move, preview);

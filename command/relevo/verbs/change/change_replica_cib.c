@@ -46,14 +46,6 @@ static bool is_old_ban(const xmlNode *location, const struct words *resources)
 		       arena_printf("%s-not-on-%s", resource, xml_get(location, "node")));
 }
 
-static bool is_allow_list(const xmlNode *location, const struct words *resources)
-{
-	const char *resource = xml_get(location, "rsc");
-
-	return words_contain(resources, resource) &&
-	       xml_is(location, "id", arena_printf("%s.allowed-hosts", resource));
-}
-
 const xmlNode *replica_cib_old_home(const struct replica_move *move)
 {
 	const struct guest *guest = &move->guest;
@@ -68,26 +60,11 @@ const xmlNode *replica_cib_old_home(const struct replica_move *move)
 
 xmlDoc *replica_cib_preview(const struct replica_move *move)
 {
-	const struct guest *guest = &move->guest;
 	struct words resources = list_resources(move);
-	const xmlNode *home = replica_cib_old_home(move);
-	xmlDoc *copy = xmlCopyDoc(guest->cib, 1);
-	xmlNode *constraints = (xmlNode *)get_constraints(copy);
-	struct cib_entries entries = entries_begin(xmlDocGetRootElement(guest->cib));
+	xmlDoc *copy = arena_own_xml(xmlCopyDoc(move->guest.cib, 1));
 
-	for (xmlNode *location = xml_child(constraints, "rsc_location"), *next; location;
-		location = next) {
-		next = xml_next(location, "rsc_location");
-		if (is_old_ban(location, &resources) || is_allow_list(location, &resources))
-			xml_remove(location);
-		else if (home && xml_is(location, "id", xml_get(home, "id")))
-			xml_set(location, "node", guest->hosts[MOVE_KEPT]);
-	}
-	for (int i = 0; i < resources.count; i++)
-		entries_restrict(&entries, resources.word[i],
-			arena_printf("%s %s", guest->hosts[MOVE_KEPT], guest->hosts[MOVE_TARGET]),
-			HOST_LIST_FIXED);
-	entries_apply(&entries, xmlDocGetRootElement(copy));
+	edit_apply(xmlDocGetRootElement(copy), replica_cib_restrict(move));
+	edit_apply(xmlDocGetRootElement(copy), replica_cib_allow(move, &resources));
 	return copy;
 }
 
@@ -132,22 +109,20 @@ static enum exit_code check_placement(const struct guest *guest, xmlDoc *preview
 enum exit_code replica_cib_check(const struct replica_move *move, xmlDoc *preview)
 {
 	const struct guest *guest = &move->guest;
-	struct words resources = list_resources(move), hosts = { 0 };
+	struct words resources = list_resources(move);
 	enum exit_code code = EXIT_OK;
 
-	for (int i = 0; i < guest->count; i++)
-		words_add(&hosts, guest->hosts[i]);
 	for (int i = 0; i < resources.count && code == EXIT_OK; i++) {
 		const char *id = resources.word[i];
 		const xmlNode *resource = cib_find_top(xmlDocGetRootElement(guest->cib), id);
 		const xmlNode *list = host_list_find(resource);
 
-		if (list && !is_allow_list(list, &resources))
+		if (list && !xml_is(list, "id", arena_printf("%s.allowed-hosts", id)))
 			return cli_error(0, "move the replica by hand",
 				"the constraint '%s' does not give '%s' a fixed list of hosts",
 				xml_get(list, "id"), id);
 		if (fitness_require_managed(xmlDocGetRootElement(guest->cib),
-			    monitor_status(guest->monitor), id, &hosts) != EXIT_OK)
+			    monitor_status(guest->monitor), id, words_split(guest->all)) != EXIT_OK)
 			return EXIT_REFUSED;
 		if (constraints_forbid(cib_find_top(xmlDocGetRootElement(preview), id),
 			    guest->hosts[MOVE_TARGET]))

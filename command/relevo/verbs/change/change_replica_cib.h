@@ -7,7 +7,7 @@
 #include "remote/shell.h"
 #include "verbs/change/change_replica_state.h"
 
-/* A copy of the CIB with the constraints after the move, for xmlFreeDoc(). */
+/* A copy of the CIB with the constraints after the move, in the arena. */
 xmlDoc *replica_cib_preview(const struct replica_move *move);
 
 /* Refuses constraints that the move does not rewrite, and that would block it or restart the VM. */

@@ -76,30 +76,27 @@ static struct setting find_setting(const xmlNode *primitive, const struct quanti
 }
 
 /* The maximum of the running VM. Some of its vCPUs may be unplugged. */
-static long long find_live_maximum(const char *running, const struct quantity *quantity)
+static long long find_live_maximum(const struct guest *guest, const struct quantity *quantity)
 {
+	const xmlNode *element = xml_child(xmlDocGetRootElement(guest_running(guest)), "vcpu");
+	const char *running = guest_running_xml(guest);
 	struct domain_size size = { 0 };
-	const xmlNode *element;
 
 	if (!running || domain_size_parse(running, strlen(running), &size) < 0)
 		return 0;
 	if (quantity == &memory)
 		return size.memory * MIB;
-	element = xml_child(
-		xmlDocGetRootElement(arena_own_xml(xml_read(running, strlen(running)))), "vcpu");
 	return element ? atoll(xml_text(element)) : 1;
 }
 
 /* libvirt unplugs only the vCPUs that were declared hotpluggable when the VM started. */
-static long long find_live_minimum(const char *running, const struct quantity *quantity)
+static long long find_live_minimum(const struct guest *guest, const struct quantity *quantity)
 {
-	xmlDoc *document = running && quantity == &cpus
-				   ? arena_own_xml(xml_read(running, strlen(running)))
-				   : NULL;
-	const xmlNode *domain = xmlDocGetRootElement(document);
+	const xmlNode *domain = xmlDocGetRootElement(guest_running(guest));
+	const char *running = guest_running_xml(guest);
 	struct domain_size size = { 0 };
 
-	if (domain && hypervisor_of_domain(domain) != &hypervisor_xen &&
+	if (quantity == &cpus && domain && hypervisor_of_domain(domain) != &hypervisor_xen &&
 		domain_size_parse(running, strlen(running), &size) == 0)
 		xml_each (vcpu, xml_child(domain, "vcpus"), "vcpu")
 			size.cpus -= xml_is(vcpu, "enabled", "yes") &&
@@ -110,10 +107,8 @@ static long long find_live_minimum(const char *running, const struct quantity *q
 /* True if the amount can be applied without a restart of the VM. */
 static bool fits_live(const struct guest *guest, const struct quantity *quantity, long long wanted)
 {
-	const char *xml = guest_running_xml(guest);
-
-	return !xml || (wanted <= find_live_maximum(xml, quantity) &&
-			       wanted >= find_live_minimum(xml, quantity));
+	return !guest_running_xml(guest) || (wanted <= find_live_maximum(guest, quantity) &&
+						    wanted >= find_live_minimum(guest, quantity));
 }
 
 static long long find_defined_amount(const char *text, const struct quantity *quantity)
@@ -155,14 +150,6 @@ static bool plan_utilization(
 			arena_printf("%lld", quantity == &memory ? wanted / MIB : wanted)))
 		->undo = edit_utilization(guest->id, quantity->utilization, old);
 	return true;
-}
-
-/* The cluster may have to migrate a VM before this one can grow. */
-static void plan_room(struct change *change, long long wanted)
-{
-	if (plan_utilization(change, &memory, wanted))
-		plan_add_step(&change->plan, change->guest.self, WAIT_FOR_CLUSTER)->title =
-			"waiting for the cluster to make room";
 }
 
 /* Applies the amount to the running VM through libvirt. */
@@ -241,9 +228,9 @@ static bool needs_repinning(
 static void plan_size(struct change *change, const struct quantity *quantity,
 	const struct setting *setting, long long current, long long wanted)
 {
-	const char *xml = guest_running_xml(&change->guest);
-	long long maximum = find_live_maximum(xml, quantity);
-	bool running = xml, fits = fits_live(&change->guest, quantity, wanted);
+	long long maximum = find_live_maximum(&change->guest, quantity);
+	bool running = guest_running_xml(&change->guest),
+	     fits = fits_live(&change->guest, quantity, wanted);
 	bool needs_room = quantity == &memory && wanted >= current && running && fits &&
 			  !setting->has_rule &&
 			  memory_is_enforced(xmlDocGetRootElement(change->guest.cib));
@@ -253,8 +240,10 @@ static void plan_size(struct change *change, const struct quantity *quantity,
 	const char *value = arena_printf(quantity == &memory ? "%lldM" : "%lld",
 		quantity == &memory ? wanted / MIB : wanted);
 
-	if (needs_room)
-		plan_room(change, wanted);
+	/* The cluster may have to migrate a VM before this one can grow. */
+	if (needs_room && plan_utilization(change, quantity, wanted))
+		plan_add_step(&change->plan, change->guest.self, WAIT_FOR_CLUSTER)->title =
+			"waiting for the cluster to make room";
 	if (fits && setting->nvpair)
 		plan_setting(change, setting, value);
 	else if (fits && running && !needs_repinning(&change->guest, quantity, wanted))
