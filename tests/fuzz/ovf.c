@@ -3,6 +3,7 @@
  * package. */
 #include "verbs/add/ovf.h"
 #include "base/cleanup.h"
+#include "cli/arena.h"
 #include "input.h"
 
 static void check(const char *text, size_t size)
@@ -26,6 +27,7 @@ static void check(const char *text, size_t size)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	auto_free char *input = input_text(data, size), *text = NULL;
+	const struct arena_block *mark = arena_mark();
 	const char *value[4];
 	char *rest = input;
 
@@ -41,5 +43,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		     "</VirtualHardwareSection></VirtualSystem></Envelope>",
 		     value[0], value[1], value[2], value[3]) > 0);
 	check(text, strlen(text));
+	arena_release(mark);
 	return 0;
 }

@@ -5,6 +5,8 @@
  * leftovers and starts again.
  */
 
+#include <ctype.h>
+
 #include "balancing/served.h"
 #include "balancing/service_follow.h"
 #include "cli/common.h"
@@ -278,17 +280,15 @@ static const struct param rows[] = {
  */
 static enum exit_code check_guest_name(const char *name)
 {
-	static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
-	static const char others[] = "0123456789-_.";
+	static const char allowed[] =
+		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.";
 	static const char *const reserved[] = { "_cdata", "_cmeta", "_corig", "_cvol", "_mimage",
 		"_mlog", "_pmspare", "_rimage", "_rmeta", "_tdata", "_tmeta", "_vdata", "_vorigin",
 		"_wcorig" };
-	bool valid = *name && strchr(letters, *name) && strcmp(name, "all") != 0 &&
-		     strncmp(name, "snapshot", 8) != 0 && strncmp(name, "pvmove", 6) != 0 &&
-		     strlen(name) <= NAME_LENGTH_MAX;
+	bool valid = isalpha((unsigned char)*name) && !name[strspn(name, allowed)] &&
+		     strcmp(name, "all") != 0 && strncmp(name, "snapshot", 8) != 0 &&
+		     strncmp(name, "pvmove", 6) != 0 && strlen(name) <= NAME_LENGTH_MAX;
 
-	for (const char *c = name; *c; c++)
-		valid = valid && (strchr(letters, *c) || strchr(others, *c));
 	for (size_t i = 0; i < ARRAY_SIZE(reserved); i++)
 		valid = valid && !strstr(name, reserved[i]);
 	if (valid)
@@ -415,18 +415,13 @@ static enum exit_code check_name_unused(const struct guest *guest)
 }
 
 /* Of a VM that is meant to grow, only the memory with which it starts counts. */
-static long long choose_memory(
-	const struct add *add, const char *definition, size_t length, long long maximum)
+static long long choose_memory(const struct add *add, const char *definition, long long maximum)
 {
 	bool may_grow = add_options.max_memory || add->xl.file ||
 			(add_options.like && !guest_counts_maximum(add->model));
-	const char *why;
-	long long kib;
+	long long current = guest_defined_memory(definition) >> 20 << 20;
 
-	if (!may_grow || domain_size_current(definition, length, &kib, &why) < 0 || kib < 1024 ||
-		kib > maximum >> 10)
-		return maximum;
-	return kib >> 10 << 20;
+	return may_grow && current > 0 && current < maximum ? current : maximum;
 }
 
 /* Memory and vCPUs default to the definition of the model or of the imported VM. */
@@ -435,7 +430,6 @@ static enum exit_code choose_sizes(struct add *add)
 	struct domain_size size = { 0 };
 	const char *text =
 		add->source_xml ? add->source_xml : guest_resource_file(&add->guest, 0, add->model);
-	size_t length = strlen(text);
 
 	add->memory = add_options.memory ? add_options.memory : DEFAULT_MEMORY;
 	add->vcpus = add_options.vcpus ? add_options.vcpus : 2;
@@ -448,11 +442,11 @@ static enum exit_code choose_sizes(struct add *add)
 	if (!add->model && !add->source_xml)
 		return cli_error(0, "relevo status lists them",
 			"the cluster has no guest '%s' of ocf:relevo:domain", add_options.like);
-	if (domain_size_parse(text, length, &size) < 0)
+	if (domain_size_parse(text, strlen(text), &size) < 0)
 		return cli_error(0, NULL, "cannot read the file of '%s' on '%s'",
 			add->source_xml ? add->name : add_options.like, add->guest.hosts[0]);
 	if (!add_options.memory)
-		add->memory = choose_memory(add, text, length, size.memory << 20);
+		add->memory = choose_memory(add, text, size.memory << 20);
 	if (add->xl.file && !add_options.memory && !add_options.max_memory &&
 		add->memory < size.memory << 20)
 		add_options.max_memory = size.memory << 20; /* the maxmem of its file */
@@ -761,26 +755,32 @@ static void report_access(const struct add *add)
 static void report_result(const struct add *add)
 {
 	const struct new_drbd *mirror = &add->disk->target.mirror;
-	const char *const hosts[] = { add->home };
 	struct host_facts facts[1] = { 0 };
 	struct drbd drbd = { 0 };
-	char suffix[300] = "";
+	const char *suffix = "";
 
-	if (add_is_restore())
-		return;
 	if (stays_stopped(add)) {
 		cli_report(add->name,
 			"is in the cluster, and stopped. To start it: relevo start %s", add->name);
 		return;
 	}
-	if (mirror->adopted && host_facts_read(facts, add->guest.self, hosts, 1) == EXIT_OK &&
+	if (mirror->adopted && host_facts_read(facts, add->guest.self, &add->home, 1) == EXIT_OK &&
 		(drbd_parse_proc(facts->states, &mirror->minor, 1, &drbd) == 1 ||
 			drbd_parse_events(facts->states, mirror->name, &drbd) == 1) &&
 		drbd.resync.known)
-		snprintf(suffix, sizeof(suffix), "; %d %% of its disk is in sync on %s",
+		suffix = arena_printf("; %d %% of its disk is in sync on %s",
 			drbd.resync.permille / 10, find_peer(add));
 	report_location(add, suffix);
 	report_access(add);
+}
+
+static enum exit_code execute_plan(struct add *add)
+{
+	enum exit_code code = plan_execute(&add->plan);
+
+	if (code == EXIT_OK && !plan_options.print && !add_is_restore())
+		report_result(add);
+	return code;
 }
 
 /* Finishes an interrupted run: the VM is in the CIB, but its volumes still have their tag. */
@@ -788,7 +788,6 @@ static enum exit_code resume_add(struct add *add)
 {
 	const struct guest *guest = &add->guest;
 	struct operation *operation = add->plan.operation;
-	enum exit_code code;
 
 	if (!guest_is_unfinished(guest) && operation->is_repeated &&
 		words_contain(&operation->earlier_notes, guest->uuid))
@@ -802,10 +801,7 @@ static enum exit_code resume_add(struct add *add)
 	if (!plan_options.print)
 		printf("%s is in the cluster already: an earlier run was interrupted just before it finished.\n",
 			add->name);
-	code = plan_execute(&add->plan);
-	if (code == EXIT_OK && !plan_options.print)
-		report_result(add);
-	return code;
+	return execute_plan(add);
 }
 
 static enum exit_code create_guest(struct add *add)
@@ -827,10 +823,7 @@ static enum exit_code create_guest(struct add *add)
 	fflush(stdout);
 	for (int i = 0; i < add->notes.count; i++)
 		cli_report(add->name, "%s", add->notes.word[i]);
-	code = plan_execute(&add->plan);
-	if (code == EXIT_OK && !plan_options.print)
-		report_result(add);
-	return code;
+	return execute_plan(add);
 }
 
 static enum exit_code run_add(char *const operands[])

@@ -5,6 +5,8 @@
  */
 #include "verbs/add/add_cluster.h"
 
+#include <fnmatch.h>
+
 #include "balancing/served.h"
 #include "balancing/service_follow.h"
 #include "cib/node_rules.h"
@@ -335,15 +337,8 @@ static void add_write_placement(
 /* True for a constraint that add_write_placement() has written for the VM with that id. */
 static bool add_is_placement(const xmlNode *constraint, const char *id)
 {
-	static const char *const suffixes[] = { "-zone", "-spare-last", "-apart-" };
-	const char *own = xml_get(constraint, "id");
-
-	if (strncmp(own, id, strlen(id)) != 0)
-		return false;
-	for (size_t i = 0; i < ARRAY_SIZE(suffixes); i++)
-		if (strncmp(own + strlen(id), suffixes[i], strlen(suffixes[i])) == 0)
-			return true;
-	return false;
+	return fnmatch(arena_printf("%s-@(zone|spare-last|apart-)*", id), xml_get(constraint, "id"),
+		       FNM_EXTMATCH) == 0;
 }
 
 /* True if a rule is about a host's name or about a DRBD resource. */

@@ -245,26 +245,11 @@ enum exit_code add_choose_hosts(struct add *add)
 	return find_zone(add);
 }
 
-/* True if this node is the preferred node of the VM that --like names. */
-static bool is_home_of_model(const struct add *add, const char *node)
-{
-	const xmlNode *cib = xmlDocGetRootElement(add->guest.cib);
-	const xmlNode *like = add_options.like ? cib_find_primitive(cib, add_options.like) : NULL;
-	const char *home = like ? constraints_home(like) : NULL;
-
-	return home && host_name_equal(home, node);
-}
-
 /* The host on which the VM starts must have its CDs. `path` may be NULL. */
 static enum exit_code check_iso(const struct add *add, const char *path)
 {
-	auto_free char *reply = NULL;
-
-	if (!path)
-		return EXIT_OK;
-	reply = host_run(add->guest.self, add->home, shell_command("relevo_check_medium %s", path),
-		20000, NULL);
-	if (reply)
+	if (!path || arena_own(host_run(add->guest.self, add->home,
+			     shell_command("relevo_check_medium %s", path), 20000, NULL)))
 		return EXIT_OK;
 	return cli_error(0, "copy it there, or choose another --home",
 		"there is no file or block device '%s' on '%s'", path, add->home);
@@ -273,6 +258,8 @@ static enum exit_code check_iso(const struct add *add, const char *path)
 enum exit_code add_choose_home(struct add *add)
 {
 	const struct guest *guest = &add->guest;
+	const char *like_home =
+		add_options.like && add->model ? constraints_home(add->model) : NULL;
 	int self = guest_host_number(guest, guest->self), home = 0;
 
 	for (int i = 1; i < guest->count; i++)
@@ -280,9 +267,9 @@ enum exit_code add_choose_home(struct add *add)
 			home = i;
 	if ((add_options.iso || add_options.cdrom || add_options.adopt) && self >= 0)
 		home = self;
-	for (int i = 0; i < guest->count && guest->count == 2 && !add_options.apart; i++)
-		if (is_home_of_model(add, guest->hosts[i]))
-			home = i;
+	if (like_home && guest->count == 2 && !add_options.apart &&
+		guest_host_number(guest, like_home) >= 0)
+		home = guest_host_number(guest, like_home);
 	if (add_options.home)
 		home = guest_host_number(guest, add_options.home);
 	if (home < 0)

@@ -271,11 +271,13 @@ static enum exit_code check_layer(struct add *add, const struct disk_source *sou
 	return check_data(path, image_source_arguments(layer), info, status.st_size);
 }
 
-static const struct words *open_image(const struct image_source *image)
+bool add_open_image(const struct image_source *image, struct words *ret)
 {
 	const struct words *arguments = image_source_arguments(image);
 
-	if (!arguments)
+	if (arguments)
+		*ret = *arguments;
+	else
 		cli_error(0, "copy it to a file first", "cannot read all of the VHD '%s'",
 			image->path);
 	return arguments;
@@ -284,23 +286,21 @@ static const struct words *open_image(const struct image_source *image)
 /* Finds the format if it is unknown, and reads the image in that format. NULL after a failure. */
 static json_t *read_layer(struct image_source *layer, bool is_backing_file)
 {
-	const struct words *arguments;
+	struct words arguments = { 0 };
 
 	/* qemu probes only the beginning of a file, and so takes a fixed VHD for a raw disk. */
 	if (!layer->format && !is_backing_file && add_is_fixed_vhd(layer->path, 0, 0))
 		layer->format = "vpc";
 	if (!layer->format) {
-		struct words path = { 0 };
 		json_auto_t *info = NULL;
 
-		words_add(&path, layer->path);
-		info = read_info(layer->path, &path);
+		words_add(&arguments, layer->path);
+		info = read_info(layer->path, &arguments);
 		if (!info)
 			return NULL;
 		layer->format = get_string(info, "format") ? get_string(info, "format") : "raw";
 	}
-	arguments = open_image(layer);
-	return arguments ? read_info(layer->path, arguments) : NULL;
+	return add_open_image(layer, &arguments) ? read_info(layer->path, &arguments) : NULL;
 }
 
 /* Checks the image and each of its backing files, and notes its format, size and arguments. */
@@ -308,7 +308,6 @@ static enum exit_code check_chain(struct add *add, struct disk_source *source)
 {
 	struct image_source layer = { .path = source->path, .format = source->format };
 	struct image_source whole = layer;
-	const struct words *arguments;
 
 	for (int depth = 0; layer.path; depth++) {
 		json_auto_t *info = depth < CHAIN_MAX ? read_layer(&layer, depth > 0) : NULL;
@@ -329,11 +328,7 @@ static enum exit_code check_chain(struct add *add, struct disk_source *source)
 		layer.path = get_string(info, "full-backing-filename");
 		layer.format = get_string(info, "backing-filename-format");
 	}
-	arguments = open_image(&whole);
-	if (!arguments)
-		return EXIT_REFUSED;
-	source->arguments = *arguments;
-	return EXIT_OK;
+	return add_open_image(&whole, &source->arguments) ? EXIT_OK : EXIT_REFUSED;
 }
 
 enum exit_code add_check_image(struct add *add, struct disk_source *source)

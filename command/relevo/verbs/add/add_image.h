@@ -4,6 +4,7 @@
 #define RELEVO_ADD_IMAGE_H
 
 #include "cli/common.h"
+#include "guest/images/image_source.h"
 #include "verbs/add/add_context.h"
 
 /* The last byte of the disk type in the header of a VHD that has only the changes to another. */
@@ -21,5 +22,8 @@ enum exit_code add_check_image(struct add *add, struct disk_source *source);
 /* The same for one that has its arguments, and a length of `bytes`. It may not
  * refer to any other file. */
 enum exit_code add_check_packaged_image(struct disk_source *source, long long bytes);
+
+/* Finds the arguments by which qemu opens all of an image. Reports a failure, and returns false. */
+bool add_open_image(const struct image_source *image, struct words *ret);
 
 #endif

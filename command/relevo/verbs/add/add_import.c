@@ -201,7 +201,7 @@ enum exit_code add_read_import(struct add *add)
 	if (xml_named(root, "domain"))
 		return read_definition(add, root);
 	if (xml_named(root, "Envelope"))
-		return add_read_ovf(add, text, size);
+		return add_read_ovf(add, text, size, false);
 	if (!root && text && *start == '<')
 		return cli_error(0, "xmllint shows where", "'%s' is not well-formed XML", path);
 	return refuse_file(path, is_xl_file(path, text, size));

@@ -19,10 +19,11 @@
 #include "verbs/add/add_image.h"
 #include "verbs/add/ovf.h"
 
-#define TAR_TYPE    156 /* offsets in a member's header */
-#define TAR_MAGIC   257
-#define TAR_MS      600000
-#define LISTING_MAX 65536
+#define TAR_TYPE        156 /* offsets in a member's header */
+#define TAR_MAGIC       257
+#define TAR_MS          600000
+#define LISTING_MAX     65536
+#define OMISSIONS_SHOWN 20
 
 #define UNPACK_HINT "unpack it with tar -xf, and import the .ovf file"
 
@@ -52,9 +53,9 @@ static char *run_tar(const char *const options[], const char *member, size_t mos
 	unsetenv("TAR_OPTIONS");
 	setenv("LC_ALL", "C", 1);
 	r = child_capture(&child, &deadline, most, &text, ret_size);
+	arena_own(text);
 	if (r == 0 && child.status == 0)
 		return text;
-	free(text);
 	cli_error(-r, r == 0 ? "export or download it again" : NULL, "cannot read '%s' in '%s'%s%s",
 		member, add_options.import, r == 0 ? ": " : "", r == 0 ? child.first : "");
 	return NULL;
@@ -79,7 +80,7 @@ static enum exit_code find_member(const char *name, struct extent *ret)
 	static const char *const options[] = { "--list", "--verbose", "--block-number",
 		"--numeric-owner", "--quoting-style=escape", "--no-wildcards", NULL };
 	size_t size;
-	auto_free char *listing = run_tar(options, name, LISTING_MAX, &size);
+	char *listing = run_tar(options, name, LISTING_MAX, &size);
 	unsigned char header[TAR_BLOCK];
 	long long block = 0;
 	int members = 0, files = 0;
@@ -121,13 +122,6 @@ static enum exit_code find_file(const char *name, struct extent *ret)
 	return EXIT_OK;
 }
 
-static bool is_zero(const unsigned char *bytes, size_t size)
-{
-	while (size && !bytes[size - 1])
-		size--;
-	return size == 0;
-}
-
 /*
  * Returns qemu's driver for a disk, or NULL if opening it would open other files: a VMDK that is a
  * descriptor or has no capacity, a qcow2 image with a backing file or an external data file, or a
@@ -135,10 +129,14 @@ static bool is_zero(const unsigned char *bytes, size_t size)
  */
 static const char *probe_format(const unsigned char start[TAR_BLOCK])
 {
+	static const char zero[8];
+
 	if (memcmp(start, "KDMV", 4) == 0)
-		return is_zero(start + 12, 8) ? NULL : "vmdk";
+		return memcmp(start + 12, zero, 8) == 0 ? NULL : "vmdk";
 	if (memcmp(start, "QFI\xfb", 4) == 0)
-		return !is_zero(start + 8, 8) || (start[7] >= 3 && start[79] & 4) ? NULL : "qcow2";
+		return memcmp(start + 8, zero, 8) != 0 || (start[7] >= 3 && start[79] & 4)
+			       ? NULL
+			       : "qcow2";
 	if (memcmp(start, "conectix", 8) == 0)
 		return start[63] == VHD_DIFFERENCING ? NULL : "vpc";
 	if (memcmp(start + 64, "\x7f\x10\xda\xbe", 4) == 0)
@@ -215,7 +213,7 @@ static bool has_file(const char *name, bool is_archive)
 {
 	static const char *const options[] = { "--list", "--quoting-style=literal", "--wildcards",
 		NULL };
-	auto_free char *listing = NULL;
+	const char *listing;
 	size_t size;
 
 	if (!is_archive)
@@ -265,14 +263,6 @@ static enum exit_code open_cd(
 	return EXIT_OK;
 }
 
-static const char *describe_omissions(const struct ovf_omissions *omissions)
-{
-	if (omissions->named == omissions->count)
-		return omissions->names;
-	return arena_printf(
-		"%s and %d more", omissions->names, omissions->count - omissions->named);
-}
-
 /* libvirt puts e1000 on a PCI bus, which comes before virtio on PCI Express. */
 static bool has_e1000_after_virtio(const struct ovf *ovf)
 {
@@ -300,14 +290,15 @@ static void note_omissions(struct add *add, const struct ovf *ovf)
 		add_note(add,
 			"it gets a new TPM, because a package does not contain its state: have the recovery key of BitLocker or LUKS ready");
 	if (ovf->devices.count)
-		add_note(add, "not carried over: %s", describe_omissions(&ovf->devices));
+		add_note(add, "not carried over: %s",
+			words_summarize(&ovf->devices, OMISSIONS_SHOWN));
 	if (ovf->properties.count)
 		add_note(add,
 			"it gets no OVF environment, so it may have no address and no login (for a cloud image, give its disk to --image with --key). These properties are not carried over: %s",
-			describe_omissions(&ovf->properties));
+			words_summarize(&ovf->properties, OMISSIONS_SHOWN));
 }
 
-static enum exit_code read_package(struct add *add, const char *text, size_t size, bool is_archive)
+enum exit_code add_read_ovf(struct add *add, const char *text, size_t size, bool is_archive)
 {
 	struct ovf *ovf = arena_alloc(sizeof(*ovf));
 	const char *why = ovf_parse(text, size, ovf);
@@ -343,14 +334,9 @@ enum exit_code add_read_ova(struct add *add)
 	static const char *const options[] = { "--extract", "--to-stdout", "--wildcards",
 		"--ignore-case", "--occurrence=1", NULL };
 	size_t size;
-	auto_free char *text = run_tar(options, "*.ovf", OVF_MAX, &size);
+	const char *text = run_tar(options, "*.ovf", OVF_MAX, &size);
 
-	return text ? read_package(add, text, size, true) : EXIT_REFUSED;
-}
-
-enum exit_code add_read_ovf(struct add *add, const char *text, size_t size)
-{
-	return read_package(add, text, size, false);
+	return text ? add_read_ovf(add, text, size, true) : EXIT_REFUSED;
 }
 
 void add_plan_cds(struct add *add)

@@ -14,8 +14,8 @@ bool add_is_tar_header(const void *block);
 /* Of an OVA, which is a tar archive. Its disks are read where they are in it. */
 enum exit_code add_read_ova(struct add *add);
 
-/* Of a descriptor with this content, whose disks are in its directory. */
-enum exit_code add_read_ovf(struct add *add, const char *text, size_t size);
+/* Of a descriptor with this content, whose disks are in its archive or its directory. */
+enum exit_code add_read_ovf(struct add *add, const char *text, size_t size, bool is_archive);
 
 /* Adds the steps that copy the CDs of a package to the hosts. */
 void add_plan_cds(struct add *add);

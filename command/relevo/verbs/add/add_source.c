@@ -22,6 +22,7 @@
 #include "remote/ssh.h"
 #include "verbs/add/add_context.h"
 #include "verbs/add/add_devices.h"
+#include "verbs/add/add_image.h"
 #include "verbs/add/add_xl.h"
 
 /* The arguments of ssh for --from: "-p", "22", "root@kvm1". NULL if the URI does not use ssh. */
@@ -71,14 +72,14 @@ const struct words *add_read_command(const char *path)
 static enum exit_code read_image_size(const struct add *add, struct disk_source *source)
 {
 	struct words *command = words_split("qemu-img info --force-share --output=json");
-	auto_free char *reply = NULL;
+	const char *reply;
 	json_auto_t *info = NULL;
 	char why[REASON_MAX] = "";
 
 	for (int i = 0; i < source->arguments.count; i++)
 		words_add(command, source->arguments.word[i]);
-	reply = host_run(add->guest.self, add->guest.self,
-		shell_command("%p", run_on_source(command)), 60000, why);
+	reply = arena_own(host_run(add->guest.self, add->guest.self,
+		shell_command("%p", run_on_source(command)), 60000, why));
 	/* A login script may print a greeting first. */
 	info = reply && strchr(reply, '{') ? json_read(strchr(reply, '{')) : NULL;
 	source->size = (long long)json_number_value(json_object_get(info, "virtual-size"));
@@ -92,47 +93,41 @@ static enum exit_code read_image_size(const struct add *add, struct disk_source 
 static enum exit_code ask_libvirt(struct add *add, const xmlNode *disk, struct disk_source *ret)
 {
 	const xmlNode *source = vm_reference_of(disk).source;
-	const char *path;
-	struct words arguments = { 0 };
-	auto_free char *reply = NULL;
+	struct words arguments = { 0 }, path;
+	const char *reply;
 	char why[REASON_MAX];
-	size_t size;
 
 	words_add(&arguments, xml_get(xml_child(disk, "target"), "dev"));
 	if (*xml_get(source, "pool")) {
 		words_add(&arguments, xml_get(source, "pool"));
 		words_add(&arguments, xml_get(source, "volume"));
 	}
-	reply = host_run(add->guest.self, add->guest.self,
+	reply = arena_own(host_run(add->guest.self, add->guest.self,
 		shell_command(
 			"relevo_source_disk %s %s %p", source_uri(add), add->name, &arguments),
-		60000, why);
-	if (!reply || sscanf(reply_part(reply, "size", &size), "%*s %lld", &ret->size) != 1)
+		60000, why));
+	if (!reply || sscanf(reply_text(reply, "size"), "%*s %lld", &ret->size) != 1)
 		return cli_error(0, NULL,
 			"libvirt does not report the size of the disk of '%s'%s%s", add->name,
 			reply ? "" : ": ", reply ? "" : why);
-	path = reply_part(reply, "path", &size);
-	if (size)
-		ret->path = arena_printf("%.*s", (int)strcspn(path, "\n"), path);
+	path = reply_lines(reply, "path");
+	if (path.count)
+		ret->path = path.word[0];
 	return EXIT_OK;
 }
 
 static enum exit_code read_disk(struct add *add, const xmlNode *disk, struct disk_source *ret)
 {
 	const char *format = vm_reference_of(disk).format;
-	const struct words *image;
 
 	ret->path = arena_printf("%s", vm_reference_of(disk).path);
 	if (!add_is_xen(add) && ask_libvirt(add, disk, ret) != EXIT_OK)
 		return EXIT_REFUSED;
 	ret->name = ret->path;
 	ret->format = vm_image_format(format);
-	image = image_source_arguments(
-		&(struct image_source){ .path = ret->path, .format = ret->format });
-	if (!image)
-		return cli_error(
-			0, "copy it to a file first", "cannot read all of the VHD '%s'", ret->path);
-	ret->arguments = *image;
+	if (!add_open_image(&(struct image_source){ .path = ret->path, .format = ret->format },
+		    &ret->arguments))
+		return EXIT_REFUSED;
 	return add_is_xen(add) || strcmp(ret->format, "vpc") == 0 ? read_image_size(add, ret)
 								  : EXIT_OK;
 }
@@ -153,13 +148,13 @@ enum exit_code add_check_firmware_files(struct add *add)
 {
 	for (int item = 0; item < FIRMWARE_ITEMS; item++) {
 		const char *path = add->firmware[item].path;
-		auto_free char *reply = NULL;
+		const char *reply;
 		char why[REASON_MAX];
 
 		if (!add->firmware[item].name)
 			continue;
-		reply = host_run(add->guest.self, add->guest.self,
-			shell_command("relevo_probe_file %p", add_read_command(path)), 60000, why);
+		reply = arena_own(host_run(add->guest.self, add->guest.self,
+			shell_command("relevo_probe_file %p", add_read_command(path)), 60000, why));
 		if (!reply)
 			return cli_error(0, "the VM needs this file; with --from, log in as root",
 				"cannot read the %s in '%s': %s",
@@ -204,31 +199,29 @@ static const char *adoption_hint(const struct add *add)
 
 enum exit_code add_read_source(struct add *add)
 {
-	struct host_call call = { .host = add->guest.self };
-	struct deadline deadline = deadline_in(60000);
-	const char *state;
+	const char *reply, *state;
 	enum exit_code code;
-	char snapshot[256];
+	char snapshot[256], why[REASON_MAX];
 
 	if (add_options.from && !ssh_arguments())
 		return cli_error(0, "such as qemu+ssh://kvm1/system",
 			"--from needs a libvirt URI that uses ssh");
-	call.commands = shell_command("relevo_source_facts %s %s", source_uri(add), add->name);
-	host_call_all(add->guest.self, &call, 1, &deadline);
-	arena_own(call.text);
-	if (call.status != 0)
+	reply = arena_own(host_run(add->guest.self, add->guest.self,
+		shell_command("relevo_source_facts %s %s", source_uri(add), add->name), 60000,
+		why));
+	if (!reply)
 		return cli_error(0, add_options.adopt ? adoption_hint(add) : NULL,
-			"cannot import '%s': %s", add->name, call.why);
-	state = reply_text(call.text, "state");
+			"cannot import '%s': %s", add->name, why);
+	state = reply_text(reply, "state");
 	add->was_running = strncmp(state, "shut off", 8) != 0;
 	add->was_autostarted = strstr(state, "enable\n");
 	code = has_managed_save(state)
 		       ? cli_error(0, "virsh start, then virsh shutdown",
 				 "'%s' is suspended: its saved memory depends on its disk",
 				 add->name)
-		       : parse_source(add, call.text);
+		       : parse_source(add, reply);
 	if (code == EXIT_OK && add_options.adopt &&
-		sscanf(reply_text(call.text, "snapshots"), " %255s", snapshot) == 1)
+		sscanf(reply_text(reply, "snapshots"), " %255s", snapshot) == 1)
 		code = cli_error(0,
 			arena_printf("delete it with virsh snapshot-delete %s SNAPSHOT", add->name),
 			"'%s' has the snapshot '%s', which its new disk would not have", add->name,

@@ -99,16 +99,6 @@ static xmlDoc *run_virt_install(const struct add *add)
 	return document;
 }
 
-/* The resource agent relies on these actions. */
-static void write_lifecycle_actions(xmlNode *domain)
-{
-	static const char *const events[][2] = { { "on_poweroff", "destroy" },
-		{ "on_reboot", "restart" }, { "on_crash", "destroy" } };
-
-	for (size_t i = 0; i < ARRAY_SIZE(events); i++)
-		xml_set_child(domain, events[i][0], events[i][1]);
-}
-
 /* All vCPUs but the first are hotpluggable, so that `relevo change` can take them away. */
 static xmlDoc *make_unpluggable(xmlDoc *document, long vcpus)
 {
@@ -146,7 +136,10 @@ static xmlDoc *build_new_definition(struct add *add, const struct capabilities *
 		guest_choose_machine(domain, hosts);
 		write_topology(add, domain);
 	}
-	write_lifecycle_actions(domain);
+	/* The resource agent relies on these actions. */
+	xml_set_child(domain, "on_poweroff", "destroy");
+	xml_set_child(domain, "on_reboot", "restart");
+	xml_set_child(domain, "on_crash", "destroy");
 	return add_is_xen(add) ? document : make_unpluggable(document, add->vcpus);
 }
 

@@ -8,7 +8,9 @@
 #include <ctype.h>
 
 #include "base/value.h"
+#include "cli/arena.h"
 #include "cli/common.h"
+#include "cli/xml_edit.h"
 #include "verbs/add/ovf_order.h"
 
 /* Values of ResourceType in CIM_ResourceAllocationSettingData. */
@@ -26,20 +28,16 @@ enum resource_type {
 #define BYTES_MAX (1LL << 60)
 #define VCPUS_MAX 512
 
-struct field {
-	char text[256];
-};
-
-static struct field read_field(const xmlNode *item, const char *name)
+/* The text of a child element, without the white space around it. */
+static const char *read_field(const xmlNode *item, const char *name)
 {
-	struct field field;
-	char text[sizeof(field.text)] = "";
+	const char *text = xml_text(xml_child(item, name));
+	size_t end;
 
-	xml_copy_text(text, sizeof(text), xml_child(item, name));
-	snprintf(field.text, sizeof(field.text), "%s", text + strspn(text, " \t\r\n"));
-	for (size_t end = strlen(field.text); end && strchr(" \t\r\n", field.text[end - 1]); end--)
-		field.text[end - 1] = '\0';
-	return field;
+	text += strspn(text, " \t\r\n");
+	for (end = strlen(text); end && strchr(" \t\r\n", text[end - 1]);)
+		end--;
+	return end ? arena_printf("%.*s", (int)end, text) : "";
 }
 
 /* Returns -1 for anything but a number from 0 to BYTES_MAX. */
@@ -106,22 +104,9 @@ static bool applies(const xmlNode *item, const char *configuration)
 	       (!*list || value_has_word(list, configuration, strlen(configuration)));
 }
 
-static void omit(struct ovf_omissions *omissions, const char *name)
-{
-	size_t used = strlen(omissions->names);
-
-	omissions->count++;
-	if (used + strlen(name) + 3 > sizeof(omissions->names))
-		return;
-	snprintf(omissions->names + used, sizeof(omissions->names) - used, "%s%s", used ? ", " : "",
-		name);
-	omissions->named++;
-}
-
 static void omit_device(struct ovf *ovf, const char *name)
 {
-	if (!strstr(ovf->devices.names, name))
-		omit(&ovf->devices, name);
+	words_add_once(&ovf->devices, name);
 }
 
 /* The default of a property of this VM or of its vApp, for a value such as "${size}". */
@@ -145,25 +130,28 @@ static const char *resolve_property(const xmlNode *item, const char *value)
 
 static bool is_connected(const xmlNode *item)
 {
-	struct field allocation = read_field(item, "AutomaticAllocation");
+	const char *allocation = read_field(item, "AutomaticAllocation");
 
-	return strcasecmp(allocation.text, "false") != 0 && strcmp(allocation.text, "0") != 0;
+	return strcasecmp(allocation, "false") != 0 && strcmp(allocation, "0") != 0;
 }
 
 static struct ovf_slot read_slot(const xmlNode *item)
 {
 	struct ovf_slot slot = { .controller = -1, .bus_type = -1, .bus = -1 };
-	struct field parent = read_field(item, "Parent");
+	const char *parent = read_field(item, "Parent");
 	int position = 0;
 
-	snprintf(
-		slot.instance, sizeof(slot.instance), "%.63s", read_field(item, "InstanceID").text);
-	slot.unit = parse_number(read_field(item, "AddressOnParent").text);
-	xml_each (other, *parent.text ? item->parent : NULL, NULL) {
-		if (strcmp(read_field(other, "InstanceID").text, parent.text) == 0) {
+	slot.instance = read_field(item, "InstanceID");
+	slot.unit = parse_number(read_field(item, "AddressOnParent"));
+	xml_each (other, *parent ? item->parent : NULL, NULL) {
+		const struct arena_block *mark = arena_mark(); /* each item may pass all others */
+		bool is_parent = strcmp(read_field(other, "InstanceID"), parent) == 0;
+
+		arena_release(mark);
+		if (is_parent) {
 			slot.controller = position;
-			slot.bus_type = parse_number(read_field(other, "ResourceType").text);
-			slot.bus = parse_number(read_field(other, "Address").text);
+			slot.bus_type = parse_number(read_field(other, "ResourceType"));
+			slot.bus = parse_number(read_field(other, "Address"));
 			break;
 		}
 		position++;
@@ -197,12 +185,12 @@ static const char *read_file_reference(const xmlNode *file, struct ovf_disk *ret
  */
 static const char *read_medium(const xmlNode *envelope, const xmlNode *item, struct ovf_disk *ret)
 {
-	struct field resource = read_field(item, "HostResource");
-	const char *slash = strrchr(resource.text, '/'), *id = slash ? slash + 1 : resource.text;
+	const char *resource = read_field(item, "HostResource");
+	const char *slash = strrchr(resource, '/'), *id = slash ? slash + 1 : resource;
 	const xmlNode *disk;
 
 	ret->slot = read_slot(item);
-	if (strstr(resource.text, "/file/"))
+	if (strstr(resource, "/file/"))
 		return read_file_reference(find_in_sections(envelope, "File", "id", id), ret);
 	disk = find_in_sections(envelope, "Disk", "diskId", *id ? id : ret->slot.instance);
 	if (!disk)
@@ -232,12 +220,12 @@ static void read_cd(const xmlNode *envelope, const xmlNode *item, struct ovf *ov
 
 	if (ovf->cds == OVF_CDS)
 		omit_device(ovf, "CD drives after the fourth");
-	else if (!*read_field(item, "HostResource").text)
+	else if (!*read_field(item, "HostResource"))
 		omit_device(ovf, "an empty CD drive");
 	else if (read_medium(envelope, item, &cd) || !*cd.file)
 		omit_device(ovf, "a CD that is not in the package");
 	else if (!is_connected(item)) /* it could be an installer that must not boot again */
-		omit(&ovf->devices, cd.file);
+		omit_device(ovf, arena_printf("%s", cd.file));
 	else
 		ovf->cd[ovf->cds++] = cd;
 }
@@ -263,8 +251,7 @@ static void parse_mac(const char *text, char ret[18])
 
 static const char *read_nic(const xmlNode *item, struct ovf *ovf)
 {
-	struct field type = read_field(item, "ResourceSubType"),
-		     address = read_field(item, "Address");
+	const char *type = read_field(item, "ResourceSubType");
 	struct ovf_nic *nic = &ovf->nic[ovf->nics];
 
 	if (ovf->nics == OVF_NICS)
@@ -272,13 +259,13 @@ static const char *read_nic(const xmlNode *item, struct ovf *ovf)
 	ovf->nics++;
 	nic->slot = read_slot(item);
 	nic->is_connected = is_connected(item);
-	snprintf(nic->network, sizeof(nic->network), "%s", read_field(item, "Connection").text);
-	parse_mac(address.text, nic->mac);
-	if (strcasestr(type.text, "virtio"))
+	nic->network = read_field(item, "Connection");
+	parse_mac(read_field(item, "Address"), nic->mac);
+	if (strcasestr(type, "virtio"))
 		nic->model = "virtio";
 	else if (ovf->lacks_ahci)
 		nic->model = "rtl8139";
-	else if (strcasecmp(type.text, "e1000") == 0 || strcasestr(type.text, "pcnet"))
+	else if (strcasecmp(type, "e1000") == 0 || strcasestr(type, "pcnet"))
 		nic->model = "e1000";
 	else
 		nic->model = "e1000e";
@@ -305,22 +292,22 @@ static void omit_other_device(struct ovf *ovf, long long type, const char *subty
 
 static const char *read_item(const xmlNode *envelope, const xmlNode *item, struct ovf *ovf)
 {
-	struct field type = read_field(item, "ResourceType"),
-		     subtype = read_field(item, "ResourceSubType");
-	struct field quantity = read_field(item, "VirtualQuantity"),
-		     unit = read_field(item, "AllocationUnits");
-	long long number = parse_number(quantity.text);
+	const char *type = read_field(item, "ResourceType"),
+		   *subtype = read_field(item, "ResourceSubType");
+	const char *quantity = read_field(item, "VirtualQuantity"),
+		   *unit = read_field(item, "AllocationUnits");
+	long long number = parse_number(quantity);
 
-	if (parse_number(read_field(item, "Reservation").text) > 0 ||
-		parse_number(read_field(item, "Limit").text) > 0)
+	if (parse_number(read_field(item, "Reservation")) > 0 ||
+		parse_number(read_field(item, "Limit")) > 0)
 		omit_device(ovf, "its reservations and limits");
-	switch (parse_number(type.text)) {
+	switch (parse_number(type)) {
 	case RESOURCE_CPU:
-		ovf->cores = (long)parse_number(read_field(item, "CoresPerSocket").text);
+		ovf->cores = (long)parse_number(read_field(item, "CoresPerSocket"));
 		ovf->vcpus = number < 1 || number > VCPUS_MAX ? 0 : (long)number;
 		return ovf->vcpus ? NULL : "its number of CPUs is not between 1 and 512";
 	case RESOURCE_MEMORY:
-		ovf->memory = parse_bytes(quantity.text, unit.text, 20);
+		ovf->memory = parse_bytes(quantity, unit, 20);
 		return ovf->memory >= 1 << 20 ? NULL : "its amount of memory cannot be read";
 	case RESOURCE_NIC:
 		return read_nic(item, ovf);
@@ -333,11 +320,11 @@ static const char *read_item(const xmlNode *envelope, const xmlNode *item, struc
 	case RESOURCE_LOGICAL_DISK:
 		return read_disk(envelope, item, ovf);
 	default:
-		if (strstr(read_field(item, "HostResource").text, "/disk/"))
+		if (strstr(read_field(item, "HostResource"), "/disk/"))
 			return "it has data on a device that is no disk drive, such as an NVDIMM";
-		omit_other_device(ovf, parse_number(type.text), subtype.text);
-		ovf->tpm = ovf->tpm || strcasecmp(subtype.text, "vmware.vtpm") == 0;
-		return strcasestr(subtype.text, "pcipassthrough")
+		omit_other_device(ovf, parse_number(type), subtype);
+		ovf->tpm = ovf->tpm || strcasecmp(subtype, "vmware.vtpm") == 0;
+		return strcasestr(subtype, "pcipassthrough")
 			       ? "it has a PCI device of its host (remove that, and export it again)"
 			       : NULL;
 	}
@@ -373,8 +360,7 @@ static void read_virtualbox_adapter(const xmlNode *adapter, struct ovf_nic *nic)
 		nic->is_connected = false;
 	xml_each (attachment, adapter, NULL)
 		if (*xml_get(attachment, "name"))
-			snprintf(nic->network, sizeof(nic->network), "%s",
-				xml_get(attachment, "name"));
+			nic->network = xml_get(attachment, "name");
 }
 
 /* VirtualBox keeps the firmware, the TPM and the MAC addresses in its own section. */
@@ -403,15 +389,15 @@ static void read_operating_system(const xmlNode *system, struct ovf *ovf)
 	const xmlNode *os = xml_child(system, "OperatingSystemSection");
 	const char *vmware = xml_get(os, "osType");
 	const char *virtualbox = xml_get(xml_child(system, "Machine"), "OSType");
-	struct field description = read_field(os, "Description");
+	const char *description = read_field(os, "Description");
 	const char *name = *vmware ? vmware : virtualbox;
 
 	ovf->is_windows = strncasecmp(vmware, "win", 3) == 0 ||
 			  strncmp(virtualbox, "Windows", 7) == 0 ||
-			  strcasestr(description.text, "windows");
+			  strcasestr(description, "windows");
 	/* The case matters: VMware's "windows9Guest" is Windows 10. */
 	for (size_t i = 0; i < ARRAY_SIZE(old) && ovf->is_windows; i++)
-		ovf->lacks_ahci |= strstr(*name ? name : description.text, old[i]) != NULL;
+		ovf->lacks_ahci |= strstr(*name ? name : description, old[i]) != NULL;
 }
 
 /* Cloud Director exports even a single VM inside a vApp. Returns how many VMs there are. */
@@ -435,7 +421,7 @@ static void omit_properties(const xmlNode *system, struct ovf *ovf)
 	for (const xmlNode *entity = system; entity; entity = entity->parent)
 		xml_each (section, entity, "ProductSection")
 			xml_each (property, section, "Property")
-				omit(&ovf->properties, xml_get(property, "key"));
+				words_add(&ovf->properties, xml_get(property, "key"));
 }
 
 /* libvirt puts a PCI card on a bus before those of PCI Express, which would change their order. */
@@ -484,12 +470,9 @@ static const char *read_envelope(const xmlNode *envelope, struct ovf *ovf)
 
 const char *ovf_parse(const char *text, size_t size, struct ovf *ret)
 {
-	xmlDoc *document = size <= OVF_MAX ? xml_read_bare(text, size) : NULL;
-	const char *why = "its descriptor is not well-formed XML";
+	xmlDoc *document = size <= OVF_MAX ? arena_own_xml(xml_read_bare(text, size)) : NULL;
 
 	memset(ret, 0, sizeof(*ret));
-	if (document)
-		why = read_envelope(xmlDocGetRootElement(document), ret);
-	xmlFreeDoc(document);
-	return why;
+	return document ? read_envelope(xmlDocGetRootElement(document), ret)
+			: "its descriptor is not well-formed XML";
 }

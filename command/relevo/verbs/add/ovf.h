@@ -12,7 +12,8 @@
 
 #define OVF_MAX (8 << 20)
 
-/* Returns NULL, or why the VM cannot be imported. The text may come from anywhere. */
+/* Returns NULL, or why the VM cannot be imported. The text may come from anywhere. The strings of
+ * the result are in the arena. */
 const char *ovf_parse(const char *text, size_t size, struct ovf *ret);
 
 #endif

@@ -5,18 +5,20 @@
 
 #include <stdbool.h>
 
+#include "cli/words.h"
+
 #define OVF_DISKS 16
 #define OVF_CDS   4
 #define OVF_NICS  16
 
 /* Where a device is attached. Each number is -1 if the package does not give it. */
 struct ovf_slot {
-	char instance[64];  /* its InstanceID */
-	int controller;     /* the position of its controller among the items */
-	long long bus_type; /* the controller's ResourceType */
-	long long bus;      /* the controller's address */
-	long long unit;     /* its address on the controller */
-	int boot;           /* its place in the boot order, from 1; 0: it does not boot */
+	const char *instance; /* its InstanceID */
+	int controller;       /* the position of its controller among the items */
+	long long bus_type;   /* the controller's ResourceType */
+	long long bus;        /* the controller's address */
+	long long unit;       /* its address on the controller */
+	int boot;             /* its place in the boot order, from 1; 0: it does not boot */
 };
 
 /* A disk, or a CD drive with an image. */
@@ -30,16 +32,10 @@ struct ovf_disk {
 
 struct ovf_nic {
 	struct ovf_slot slot;
-	char mac[18];      /* or "" */
-	char network[256]; /* or "" */
-	const char *model; /* of libvirt, for which the system has a driver */
-	bool is_connected; /* at power-on */
-};
-
-/* Names of what the VM loses. */
-struct ovf_omissions {
-	char names[400]; /* "a, b"; those that do not fit are only counted */
-	int count, named;
+	char mac[18];        /* or "" */
+	const char *network; /* or "" */
+	const char *model;   /* of libvirt, for which the system has a driver */
+	bool is_connected;   /* at power-on */
 };
 
 /* Disks, CDs and cards are in the order of their addresses. */
@@ -52,7 +48,7 @@ struct ovf {
 	struct ovf_disk disk[OVF_DISKS], cd[OVF_CDS];
 	struct ovf_nic nic[OVF_NICS];
 	int disks, cds, nics;
-	struct ovf_omissions devices, properties;
+	struct words devices, properties; /* the names of what the VM loses */
 };
 
 #endif
