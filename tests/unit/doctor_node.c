@@ -131,19 +131,20 @@ static void test_versions(void)
 
 static void test_paths(void)
 {
-	static struct doctor_path path = { .node = 2, .link = 2, .mtu = 1446, .own_mtu = 1500 };
+	static struct doctor_path path = { .link = { .node = 2, .number = 2, .mtu = 1446 },
+		.own_mtu = 1500 };
 
 	facts.paths = 1;
 	facts.path = &path;
 	same_text(says(check_mtu), "", "headers alone make no difference");
-	path.mtu = 469;
+	path.link.mtu = 469;
 	same_text(says(check_mtu), "", "a link that knet has not measured yet");
-	path.mtu = 1446;
+	path.link.mtu = 1446;
 	path.own_mtu = 9000;
 	same_text(says(check_mtu),
 		"'a' sends packets of up to 9000 bytes, and 'b' gets at most 1446 bytes of data in one (link 2)",
 		"large packets that are lost");
-	path.cut = true;
+	path.link.is_down = true;
 	same_text(says(check_mtu), "", "a link that is cut has no size");
 	monitor = "<pacemaker-result><nodes><node name='b' id='2' online='true'/></nodes>"
 		  "</pacemaker-result>";
@@ -216,18 +217,19 @@ static void test_cuts(void)
 
 static void test_generation(void)
 {
-	static struct doctor_new_replica half = { .resource = "r1", .file = "" };
+	static struct doctor_mirror half = { .name = "r1", .file = "" };
 
+	facts.mirror = &half;
+	facts.mirrors = 1;
 	same_text(says(check_drbd_generation), "", "halves that have a generation");
-	facts.new_replica = &half;
-	facts.new_replicas = 1;
+	half.is_new = true;
 	same_text(says(check_drbd_generation),
 		"DRBD resource 'r1' has the UUID of a new disk on 'a'", "one that has none");
 	same_text(command, "drbdadm disconnect r1 && drbdadm connect r1", "... connects anew");
-	half.primary = true;
+	half.is_primary = true;
 	says(check_drbd_generation);
 	same_text(command, "", "... but not as a primary, which would split the brain");
-	facts.new_replicas = 0;
+	facts.mirrors = 0;
 }
 
 static void test_newcomer(void)

@@ -8,7 +8,6 @@
 #include <sys/stat.h>
 
 #include "base/json.h"
-#include "base/key_table.h"
 #include "base/xml_index.h"
 #include "cib/fence_forecast.h"
 #include "cli/common.h"
@@ -23,6 +22,7 @@
 #include "ocf/param.h"
 #include "verbs/doctor/doctor_checks.h"
 #include "verbs/doctor/doctor_facts.h"
+#include "verbs/doctor/doctor_fencing.h"
 #include "verbs/doctor/doctor_files.h"
 #include "verbs/doctor/doctor_findings.h"
 #include "verbs/doctor/doctor_gather.h"
@@ -110,7 +110,7 @@ static const char *list_others(const struct doctor *doctor)
 	struct words others = { 0 };
 
 	cib_each_node (node, doctor->cib)
-		if (!doctor->facts || !xml_is(node, "uname", doctor->facts->node))
+		if (!doctor->facts->node || !xml_is(node, "uname", doctor->facts->node))
 			words_add(&others, xml_get(node, "uname"));
 	return words_join(&others, ", ");
 }
@@ -140,7 +140,7 @@ static void print_scope(const struct doctor *doctor, FILE *to)
 {
 	const char *others = list_others(doctor);
 
-	if (!doctor->facts)
+	if (!doctor->facts->node)
 		print_text(to,
 			"Only the configuration was checked. Files, disks and interfaces are checked on "
 			"its nodes: ",
@@ -170,18 +170,12 @@ static bool is_quorum_node(const xmlNode *cib, const char *node)
 	return has_services;
 }
 
-static struct fencing_context make_fencing_context(const struct doctor *doctor)
-{
-	const struct doctor_facts *facts = doctor->facts;
-
-	return facts ? fencing_context_make(facts->corosync_conf, facts->watchdog, facts->pill)
-		     : fencing_context_make(NULL, 0, 0);
-}
-
 /* The time in ms to fence the slowest node that runs services, or FENCING_NEEDS_PERSON. */
 static long slowest_fencing(const struct doctor *doctor, enum failure failure)
 {
-	struct fencing_context context = make_fencing_context(doctor);
+	const struct doctor_facts *facts = doctor->facts;
+	struct fencing_context context =
+		fencing_context_make(facts->corosync_conf, facts->watchdog, facts->pill);
 	long ms = 0;
 
 	cib_each_node (node, doctor->cib)
@@ -194,22 +188,17 @@ static long slowest_fencing(const struct doctor *doctor, enum failure failure)
 
 static bool has_failover(const struct doctor *doctor)
 {
-	const xmlNode *first = cib_next_node(doctor->cib, NULL);
-
-	return first && cib_next_node(doctor->cib, first) && cib_fences_nodes(doctor->cib);
+	return cib_count_nodes(doctor->cib) > 1 && cib_fences_nodes(doctor->cib);
 }
 
 /* Prints why the first node that runs services cannot be fenced when it fails. */
 static void print_fencing_obstacle(const struct doctor *doctor, FILE *to)
 {
 	cib_each_node (node, doctor->cib) {
-		const struct fence_scenario question = { .cib = doctor->cib,
-			.node = xml_get(node, "uname"),
-			.facts = make_fencing_context(doctor).facts };
-		struct fence_prospect answer = fence_forecast(&question);
+		const char *name = xml_get(node, "uname");
+		struct fence_prospect answer = forecast_host_failure(doctor, name);
 
-		if (answer.obstacle == FENCE_OBSTACLE_NONE ||
-			is_quorum_node(doctor->cib, question.node))
+		if (answer.obstacle == FENCE_OBSTACLE_NONE || is_quorum_node(doctor->cib, name))
 			continue;
 		print_text(to, "If a host fails, failover is manual: ", answer.reason);
 		return;
@@ -219,7 +208,7 @@ static void print_fencing_obstacle(const struct doctor *doctor, FILE *to)
 static void print_failover(const struct doctor *doctor, FILE *to)
 {
 	static const char *const failures[] = { "If a host fails", "If a site is lost" };
-	const char *conf = doctor->facts ? doctor->facts->corosync_conf : NULL;
+	const char *conf = doctor->facts->corosync_conf;
 
 	if (cluster_has_single_node(doctor->cib))
 		fputs("The cluster has one host, so nothing fails over.\n", to);
@@ -245,7 +234,7 @@ static void print_failover(const struct doctor *doctor, FILE *to)
 static json_t *failover_json(const struct doctor *doctor, enum failure failure)
 {
 	long ms = slowest_fencing(doctor, failure);
-	bool is_known = doctor->facts && doctor->facts->corosync_conf;
+	bool is_known = doctor->facts->corosync_conf;
 
 	if (!has_failover(doctor))
 		return json_null();
@@ -259,7 +248,7 @@ static void report_text(const struct doctor *doctor, FILE *to)
 		for (int i = 0; i < doctor->count; i++)
 			if ((int)doctor->findings[i].check->severity == severity)
 				print_finding(&doctor->findings[i], to);
-	for (int i = 0; doctor->facts && i < doctor->facts->gaps.count; i++)
+	for (int i = 0; i < doctor->facts->gaps.count; i++)
 		print_text(to, "not checked: ", doctor->facts->gaps.word[i]);
 	if (doctor->unseen)
 		print_text(to, "not checked: the other nodes: ", doctor->unseen);
@@ -295,12 +284,12 @@ static void report_json(const struct doctor *doctor, FILE *to)
 				to_json(finding->what), "why", finding->check->why, "mend",
 				to_json(finding->mend), "command", to_json(finding->command)));
 	}
-	for (int i = 0; doctor->facts && i < doctor->facts->gaps.count; i++)
+	for (int i = 0; i < doctor->facts->gaps.count; i++)
 		json_array_append_new(gaps, to_json(doctor->facts->gaps.word[i]));
 	if (doctor->unseen)
 		json_array_append_new(gaps, to_json(doctor->unseen));
 	all = json_pack("{s:o, s:o, s:i, s:i, s:i, s:o, s:o, s:o, s:o}", "node",
-		to_json(doctor->facts ? doctor->facts->node : NULL), "findings", findings, "errors",
+		to_json(doctor->facts->node), "findings", findings, "errors",
 		report_count(doctor, SEVERITY_ERROR), "warnings",
 		report_count(doctor, SEVERITY_WARNING), "notices",
 		report_count(doctor, SEVERITY_NOTICE), "not_checked", gaps, "host_failure",
@@ -430,12 +419,13 @@ static enum exit_code choose_exit_code(const struct doctor *doctor)
 
 static enum exit_code check_cluster(xmlDoc *document, const struct deadline *deadline)
 {
-	struct doctor doctor = { .cib = xmlDocGetRootElement(document),
-		.file = doctor_options.cib };
+	struct doctor_facts facts = { 0 };
+	struct doctor doctor = {
+		.cib = xmlDocGetRootElement(document), .facts = &facts, .file = doctor_options.cib
+	};
 	const char *variable = doctor_options.cib ? NULL : cluster_from_file();
 	bool live = !doctor_options.cib && !variable;
 	const char *node = find_node(doctor.cib, live);
-	struct doctor_facts facts;
 
 	rules_forget_ended(xmlDocGetRootElement(document), time(NULL));
 	xml_freeze(document);
@@ -445,24 +435,19 @@ static enum exit_code check_cluster(xmlDoc *document, const struct deadline *dea
 		session_within(deadline_left(deadline) / 2);
 
 		doctor.monitor = xmlDocGetRootElement(session_monitor());
-		doctor.lacks_status = !doctor.monitor;
+		doctor.unseen = doctor.monitor ? NULL : session_why();
 	}
-	if (doctor.lacks_status)
-		doctor.unseen = session_why();
 	if (variable)
 		doctor.unseen = arena_printf("%s is set, so all this is from a file", variable);
-	if (node) {
+	if (node)
 		doctor_gather(&facts, doctor.cib, doctor.monitor, node, find_validation_obstacle(),
 			deadline);
-		doctor.facts = &facts;
-	}
+	facts.failed_checks += live && !doctor.monitor;
 	doctor_run(&doctor, doctor_options.skip);
 	if (doctor_options.json)
 		report_json(&doctor, stdout);
 	else
 		report_text(&doctor, stdout);
-	if (node)
-		key_table_free(facts.guests_by_resource);
 	return choose_exit_code(&doctor);
 }
 

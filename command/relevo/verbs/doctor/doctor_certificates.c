@@ -121,14 +121,14 @@ static void check_certificate(struct doctor *doctor, const struct doctor_certifi
 
 void check_certificates(struct doctor *doctor)
 {
-	for (int i = 0; doctor->facts && i < doctor->facts->certificates; i++)
-		if (!doctor->facts->certificate[i].service)
-			check_certificate(doctor, &doctor->facts->certificate[i]);
+	for (doctor_each(certificate, doctor->facts, certificate, certificates))
+		if (!certificate->service)
+			check_certificate(doctor, certificate);
 }
 
 void check_service_certificates(struct doctor *doctor)
 {
-	for (int i = 0; doctor->facts && i < doctor->facts->certificates; i++)
-		if (doctor->facts->certificate[i].service)
-			check_certificate(doctor, &doctor->facts->certificate[i]);
+	for (doctor_each(certificate, doctor->facts, certificate, certificates))
+		if (certificate->service)
+			check_certificate(doctor, certificate);
 }

@@ -7,44 +7,29 @@
 
 #include "cli/common.h"
 #include "cli/quote.h"
-#include "cluster/constraints.h"
 #include "cluster/node_status.h"
 #include "cluster/replica_state.h"
 #include "guest/drbd/drbd_config.h"
 #include "guest/drbd/drbd_edit.h"
 #include "guest/drbd/drbd_template.h"
-#include "guest/guest_parts.h"
 #include "verbs/doctor/doctor_drbd_peers.h"
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
+#include "verbs/doctor/doctor_mirrors.h"
 
 #define HANDLER "/usr/lib/drbd/mirror-fence-peer"
 
 /* The secret in the example of drbd.conf(5). */
 #define KNOWN_SECRET "FooFunFactory"
 
-/* Calls `each` for all mirrors that this node may have and DRBD knows. */
-static void each_mirror(struct doctor *doctor,
-	void (*each)(struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource))
+static void find_unknown(struct doctor *doctor, const struct doctor_mirror *mirror)
 {
-	if (!doctor->facts || !doctor->facts->drbd)
-		return;
-	cib_each_of_agent (mirror, doctor->cib, mirror_agents)
-		if (constraints_allow(mirror, doctor->facts->node))
-			each(doctor, mirror,
-				drbd_config_find(doctor->facts->drbd,
-					cib_parameter(mirror, "drbd_resource")));
-}
-
-static void find_unknown(struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource)
-{
-	const char *name = cib_parameter(mirror, "drbd_resource");
-
-	if (drbd_config_host(resource, doctor->facts->node))
+	if (!doctor->facts->drbd || drbd_config_host(mirror->resource, doctor->facts->node))
 		return;
 	doctor_find(doctor,
 		"DRBD's configuration on '%s' has no resource '%s'%s, which cluster resource '%s' needs",
-		doctor->facts->node, name, resource ? " for this node" : "", xml_get(mirror, "id"));
+		doctor->facts->node, mirror->name, mirror->resource ? " for this node" : "",
+		xml_get(mirror->primitive, "id"));
 	doctor_advise(doctor, "copy its file in /etc/drbd.d from a node that has it");
 }
 
@@ -56,14 +41,15 @@ static const char *write_drbdadm(const char *file)
 
 void check_drbd_resource(struct doctor *doctor)
 {
-	if (doctor->facts && doctor->facts->drbd_problem) {
+	if (doctor->facts->drbd_problem) {
 		doctor_find(doctor, "drbdadm cannot read DRBD's configuration on '%s': %s",
 			doctor->facts->node, doctor->facts->drbd_problem);
 		doctor_advise(doctor,
 			"fix the reported error; `%s dump` checks the whole configuration",
 			write_drbdadm(doctor->facts->drbd_file));
 	}
-	each_mirror(doctor, find_unknown);
+	for (doctor_each(mirror, doctor->facts, mirror, mirrors))
+		find_unknown(doctor, mirror);
 }
 
 struct option {
@@ -101,10 +87,11 @@ static void write_edits(FILE *to, const xmlNode *resource, int line, const char 
  * then shows each option, because DRBD calls no handler while a file cannot be parsed. `options`
  * ends with an empty entry.
  */
-static void set_options(struct doctor *doctor, const xmlNode *resource, const char *section,
-	const struct option *options)
+static void set_options(struct doctor *doctor, const struct doctor_mirror *mirror,
+	const char *section, const struct option *options)
 {
-	const char *name = shell_word(xml_get(resource, "name"));
+	const xmlNode *resource = mirror->resource;
+	const char *name = shell_word(mirror->name);
 	const char *drbdadm = write_drbdadm(xml_get(resource->parent, "file"));
 	int line, count = 0;
 	const char *file = drbd_config_file(resource, &line), *quoted = shell_word(file);
@@ -153,21 +140,14 @@ static bool has_policy(const xmlNode *resource)
 	return *policy && strcmp(policy, "dont-care") != 0;
 }
 
-static void find_missing_fencing(
-	struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource)
+void check_drbd_fencing(struct doctor *doctor, const struct doctor_mirror *mirror)
 {
-	(void)mirror;
-	if (!resource || has_policy(resource) || drbd_has_quorum(resource))
+	if (has_policy(mirror->resource) || drbd_has_quorum(mirror->resource))
 		return;
 	doctor_find(doctor, "DRBD resource '%s' has neither a fencing policy nor a quorum",
-		xml_get(resource, "name"));
-	set_options(doctor, resource, policy_section(resource),
+		mirror->name);
+	set_options(doctor, mirror, policy_section(mirror->resource),
 		(struct option[]){ { "fencing", "resource-and-stonith" }, { 0 } });
-}
-
-void check_drbd_fencing(struct doctor *doctor)
-{
-	each_mirror(doctor, find_missing_fencing);
 }
 
 /* True if a handler runs this program, from any directory. */
@@ -189,11 +169,12 @@ static bool has_our_handlers(const xmlNode *resource)
 }
 
 /* The command that DRBD 8.4 runs before a resync instead of relevo's, perhaps ""; or NULL. */
-static const char *find_other_resync_command(const xmlNode *mirror, const xmlNode *resource)
+static const char *find_other_resync_command(const struct doctor_mirror *mirror)
 {
-	const char *command = drbd_config_option(resource, "handlers", "before-resync-target");
-	bool needs_ours = !xml_child(resource, "connection") &&
-			  strcmp(cib_parameter(mirror, "role_by"), "consumer") == 0;
+	const char *command =
+		drbd_config_option(mirror->resource, "handlers", "before-resync-target");
+	bool needs_ours = !xml_child(mirror->resource, "connection") &&
+			  strcmp(cib_parameter(mirror->primitive, "role_by"), "consumer") == 0;
 
 	return needs_ours && !strstr(command, "mirror-fence-peer") ? command : NULL;
 }
@@ -201,179 +182,128 @@ static const char *find_other_resync_command(const xmlNode *mirror, const xmlNod
 static const struct option resync_option = { "before-resync-target",
 	"\"" HANDLER " before-resync-target || true\"" };
 
-static void find_handler(struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource)
+void check_drbd_handler(struct doctor *doctor, const struct doctor_mirror *mirror)
 {
 	const char *const ours[] = { "ocf:relevo:mirror", NULL };
-	const char *fence = drbd_config_option(resource, "handlers", "fence-peer");
-	const char *resync = find_other_resync_command(mirror, resource);
-	const char *name = xml_get(resource, "name");
+	const char *fence = drbd_config_option(mirror->resource, "handlers", "fence-peer");
+	const char *resync = find_other_resync_command(mirror);
 
-	if (!resource || drbd_has_quorum(resource) ||
-		(*fence && (!cib_is_agent(mirror, ours) || has_our_handlers(resource))))
+	if (drbd_has_quorum(mirror->resource) ||
+		(*fence && (!cib_is_agent(mirror->primitive, ours) ||
+				   has_our_handlers(mirror->resource))))
 		return;
 	if (!*fence)
-		doctor_find(doctor, "DRBD resource '%s' has no fence-peer handler", name);
+		doctor_find(doctor, "DRBD resource '%s' has no fence-peer handler", mirror->name);
 	else if (!runs_program(fence, "mirror-fence-peer"))
-		doctor_find(doctor, "DRBD resource '%s' has another fence-peer handler: %s", name,
-			fence);
+		doctor_find(doctor, "DRBD resource '%s' has another fence-peer handler: %s",
+			mirror->name, fence);
 	else
 		doctor_find(doctor,
-			"DRBD resource '%s' has no unfence-peer handler of the same kind", name);
-	set_options(doctor, resource, "handlers",
+			"DRBD resource '%s' has no unfence-peer handler of the same kind",
+			mirror->name);
+	set_options(doctor, mirror, "handlers",
 		(struct option[]){ { "fence-peer", "\"" HANDLER " fence-peer\"" },
 			{ "unfence-peer", "\"" HANDLER " unfence-peer\"" },
 			resync && !*resync ? resync_option : (struct option){ 0 }, { 0 } });
 }
 
-void check_drbd_handler(struct doctor *doctor)
+void check_drbd_resync_handler(struct doctor *doctor, const struct doctor_mirror *mirror)
 {
-	each_mirror(doctor, find_handler);
-}
+	const char *command = find_other_resync_command(mirror);
 
-static void find_resync_handler(
-	struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource)
-{
-	const char *command = find_other_resync_command(mirror, resource);
-
-	if (!command || !has_our_handlers(resource))
+	if (!command || !has_our_handlers(mirror->resource))
 		return;
 	doctor_find(doctor, "DRBD resource '%s' does not call mirror-fence-peer before a resync",
-		xml_get(resource, "name"));
+		mirror->name);
 	if (*command)
 		doctor_advise(doctor, "on both hosts, begin its before-resync-target with: " HANDLER
 				      " before-resync-target || true;");
 	else
-		set_options(
-			doctor, resource, "handlers", (struct option[]){ resync_option, { 0 } });
+		set_options(doctor, mirror, "handlers", (struct option[]){ resync_option, { 0 } });
 }
 
-void check_drbd_resync_handler(struct doctor *doctor)
+void check_drbd_error_policy(struct doctor *doctor, const struct doctor_mirror *mirror)
 {
-	each_mirror(doctor, find_resync_handler);
-}
+	const char *on_error = drbd_config_option(mirror->resource, "disk", "on-io-error");
+	const char *on_no_data =
+		drbd_config_option(mirror->resource, "options", "on-no-data-accessible");
 
-/* True if the agent of a VM promotes this DRBD resource, and so can end its suspended I/O. */
-static bool is_promoted_by_vm(const struct doctor *doctor, const char *name)
-{
-	cib_each_of_agent (node, doctor->cib, domain_agent)
-		if (guest_resource_has_mirror(node, name))
-			return true;
-	return false;
-}
-
-static void find_error_policy(struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource)
-{
-	const char *on_error = drbd_config_option(resource, "disk", "on-io-error");
-	const char *on_no_data = drbd_config_option(resource, "options", "on-no-data-accessible");
-	const char *name = xml_get(resource, "name");
-
-	(void)mirror;
-	if (!resource || xml_child(resource, "connection"))
+	if (xml_child(mirror->resource, "connection"))
 		return;
 	if (strcmp(on_error, "pass_on") == 0) {
 		doctor_find(doctor,
 			"DRBD resource '%s' keeps a disk after an error, and an Outdated peer can then overwrite it",
-			name);
-		set_options(doctor, resource, "disk",
+			mirror->name);
+		set_options(doctor, mirror, "disk",
 			(struct option[]){ { "on-io-error", "detach" }, { 0 } });
 	}
-	if (strcmp(on_no_data, "suspend-io") != 0 && is_promoted_by_vm(doctor, name)) {
+	/* The agent of a VM that promotes the resource can end its suspended I/O. */
+	if (strcmp(on_no_data, "suspend-io") != 0 &&
+		find_mirror_owner(doctor, domain_agent, mirror->name)) {
 		doctor_find(doctor,
 			"DRBD resource '%s' acknowledges pending writes if it loses its sync source (upgrade both hosts first)",
-			name);
-		set_options(doctor, resource, "options",
+			mirror->name);
+		set_options(doctor, mirror, "options",
 			(struct option[]){ { "on-no-data-accessible", "suspend-io" }, { 0 } });
 	}
 }
 
-void check_drbd_error_policy(struct doctor *doctor)
-{
-	each_mirror(doctor, find_error_policy);
-}
-
 /* There is no command, because an administrator may have chosen these options for a reason. */
-static void find_risky_options(
-	struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource)
+void check_drbd_risky_options(struct doctor *doctor, const struct doctor_mirror *mirror)
 {
 	struct words found = { 0 };
 
-	(void)mirror;
 	for (const struct drbd_risky_option *risky = drbd_risky_options; risky->name; risky++) {
-		const char *value = drbd_config_option(resource, risky->section, risky->name);
+		const char *value =
+			drbd_config_option(mirror->resource, risky->section, risky->name);
 
 		if (*value && risky->safe && !words_contain(words_split(risky->safe), value))
 			words_add(&found, arena_printf("%s %s", risky->name, value));
 	}
 	if (!found.count)
 		return;
-	doctor_find(doctor, "DRBD resource '%s' has options that can cost data: %s",
-		xml_get(resource, "name"), words_join(&found, ", "));
+	doctor_find(doctor, "DRBD resource '%s' has options that can cost data: %s", mirror->name,
+		words_join(&found, ", "));
 	doctor_advise(doctor,
 		"on each host, remove them from the resource or from DRBD's common section, and run `drbdadm adjust` while no VM migrates; flushes may stay off if the disks' caches have a battery");
 }
 
-void check_drbd_risky_options(struct doctor *doctor)
+void check_drbd_peer(struct doctor *doctor, const struct doctor_mirror *mirror)
 {
-	each_mirror(doctor, find_risky_options);
+	const char *handler = drbd_config_option(mirror->resource, "handlers", "fence-peer");
+
+	if (has_policy(mirror->resource) && runs_program(handler, "mirror-fence-peer"))
+		report_unidentified_peer(doctor, mirror->resource);
 }
 
-static void find_unidentified_peer(
-	struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource)
+void check_drbd_primaries(struct doctor *doctor, const struct doctor_mirror *mirror)
 {
-	const char *handler = drbd_config_option(resource, "handlers", "fence-peer");
+	const char *value = drbd_config_option(mirror->resource, "net", "allow-two-primaries");
 
-	(void)mirror;
-	if (resource && has_policy(resource) && runs_program(handler, "mirror-fence-peer"))
-		report_unidentified_peer(doctor, resource);
-}
-
-void check_drbd_peer(struct doctor *doctor)
-{
-	each_mirror(doctor, find_unidentified_peer);
-}
-
-static void find_two_primaries(
-	struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource)
-{
-	const char *value = drbd_config_option(resource, "net", "allow-two-primaries");
-
-	if (!*value || strcmp(value, "no") == 0 || cib_is_promotable(cib_clone(mirror)))
+	if (!*value || strcmp(value, "no") == 0 || cib_is_promotable(cib_clone(mirror->primitive)))
 		return;
-	doctor_find(doctor, "DRBD resource '%s' always allows two primaries",
-		xml_get(resource, "name"));
-	set_options(doctor, resource, "net",
-		(struct option[]){ { "allow-two-primaries", "no" }, { 0 } });
+	doctor_find(doctor, "DRBD resource '%s' always allows two primaries", mirror->name);
+	set_options(
+		doctor, mirror, "net", (struct option[]){ { "allow-two-primaries", "no" }, { 0 } });
 }
 
-void check_drbd_primaries(struct doctor *doctor)
+void check_drbd_secret(struct doctor *doctor, const struct doctor_mirror *mirror)
 {
-	each_mirror(doctor, find_two_primaries);
-}
+	const char *secret = drbd_config_option(mirror->resource, "net", "shared-secret");
 
-static void find_secret(struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource)
-{
-	const char *secret = drbd_config_option(resource, "net", "shared-secret");
-	const char *name = xml_get(resource, "name");
-
-	(void)mirror;
-	if (*secret && !*drbd_config_option(resource, "net", "cram-hmac-alg")) {
+	if (*secret && !*drbd_config_option(mirror->resource, "net", "cram-hmac-alg")) {
 		doctor_find(doctor,
 			"DRBD resource '%s' has a shared-secret, but no cram-hmac-alg that uses it",
-			name);
-		set_options(doctor, resource, "net",
+			mirror->name);
+		set_options(doctor, mirror, "net",
 			(struct option[]){ { "cram-hmac-alg", "sha256" }, { 0 } });
 	} else if (strcmp(secret, KNOWN_SECRET) == 0) {
-		doctor_find(
-			doctor, "DRBD resource '%s' has the shared-secret of DRBD's manual", name);
+		doctor_find(doctor, "DRBD resource '%s' has the shared-secret of DRBD's manual",
+			mirror->name);
 		doctor_advise(doctor,
 			"replace it by what `openssl rand -hex 24` prints, the same on each node of "
 			"the DRBD resource, and run `drbdadm adjust` there");
 	}
-}
-
-void check_drbd_secret(struct doctor *doctor)
-{
-	each_mirror(doctor, find_secret);
 }
 
 /* The peer's <host> in a resource. DRBD 8.4 has only one peer, and does not name it. */
@@ -435,13 +365,15 @@ void check_drbd_connection(struct doctor *doctor)
 /* Reconnecting makes the replica a sync target, which a Primary cannot be. */
 void check_drbd_generation(struct doctor *doctor)
 {
-	for (doctor_each(replica, doctor->facts, new_replica, new_replicas)) {
-		const char *name = shell_word(replica->resource);
+	for (doctor_each(replica, doctor->facts, mirror, mirrors)) {
+		const char *name = shell_word(replica->name);
 		const char *drbdadm = write_drbdadm(replica->file);
 
+		if (!replica->is_new)
+			continue;
 		doctor_find(doctor, "DRBD resource '%s' has the UUID of a new disk on '%s'",
-			replica->resource, doctor->facts->node);
-		if (replica->primary) {
+			replica->name, doctor->facts->node);
+		if (replica->is_primary) {
 			doctor_advise(doctor,
 				"move what uses it to the other node (`relevo move`), "
 				"and run `relevo doctor` here again");
@@ -454,25 +386,18 @@ void check_drbd_generation(struct doctor *doctor)
 	}
 }
 
-static void find_quorum_of_two(
-	struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource)
+void check_drbd_quorum(struct doctor *doctor, const struct doctor_mirror *mirror)
 {
-	const char *quorum = drbd_config_option(resource, "options", "quorum");
+	const char *quorum = drbd_config_option(mirror->resource, "options", "quorum");
 	int hosts = 0;
 
-	(void)mirror;
-	xml_each (host, resource, "host")
+	xml_each (host, mirror->resource, "host")
 		hosts++;
-	if (hosts != 2 || !drbd_has_quorum(resource) || strcmp(quorum, "1") == 0)
+	if (hosts != 2 || !drbd_has_quorum(mirror->resource) || strcmp(quorum, "1") == 0)
 		return;
-	doctor_find(doctor, "DRBD resource '%s' has two hosts and 'quorum %s'",
-		xml_get(resource, "name"), quorum);
-	set_options(doctor, resource, "options", (struct option[]){ { "quorum", "off" }, { 0 } });
+	doctor_find(
+		doctor, "DRBD resource '%s' has two hosts and 'quorum %s'", mirror->name, quorum);
+	set_options(doctor, mirror, "options", (struct option[]){ { "quorum", "off" }, { 0 } });
 	doctor_advise(doctor,
 		"add a tiebreaker; or run this on both nodes, and then set the fencing policy and handlers that doctor asks for");
-}
-
-void check_drbd_quorum(struct doctor *doctor)
-{
-	each_mirror(doctor, find_quorum_of_two);
 }

@@ -6,17 +6,17 @@
 #include "verbs/doctor/doctor_findings.h"
 
 void check_drbd_resource(struct doctor *doctor);
-void check_drbd_fencing(struct doctor *doctor);
-void check_drbd_handler(struct doctor *doctor);
-void check_drbd_resync_handler(struct doctor *doctor);
-void check_drbd_error_policy(struct doctor *doctor);
-void check_drbd_risky_options(struct doctor *doctor);
-void check_drbd_peer(struct doctor *doctor);
-void check_drbd_primaries(struct doctor *doctor);
-void check_drbd_secret(struct doctor *doctor);
+doctor_mirror_check check_drbd_fencing;
+doctor_mirror_check check_drbd_handler;
+doctor_mirror_check check_drbd_resync_handler;
+doctor_mirror_check check_drbd_error_policy;
+doctor_mirror_check check_drbd_risky_options;
+doctor_mirror_check check_drbd_peer;
+doctor_mirror_check check_drbd_primaries;
+doctor_mirror_check check_drbd_secret;
 void check_drbd_connection(struct doctor *doctor);
 void check_drbd_generation(struct doctor *doctor);
 
-void check_drbd_quorum(struct doctor *doctor);
+doctor_mirror_check check_drbd_quorum;
 
 #endif

@@ -6,8 +6,6 @@
 #ifndef RELEVO_DOCTOR_FACTS_H
 #define RELEVO_DOCTOR_FACTS_H
 
-#include <net/if.h>
-
 #include "balancing/certificate_dates.h"
 #include "cli/common.h"
 #include "cluster/local_firmware.h"
@@ -15,13 +13,14 @@
 #include "drbd/drbd.h"
 #include "guest/storage_users.h"
 #include "guest/vm_definition.h"
-#include "net/link.h"
+#include "health/corosync_links.h"
 #include "storage/storage_access.h"
 
 /* A fact that may also be unknown. */
 enum known { KNOWN_NOT, KNOWN_NO, KNOWN_YES };
 
 struct doctor_guest {
+	const xmlNode *primitive;
 	const char *resource, *file; /* its id in the CIB, and the file that describes it */
 	const struct vm_definition *definition; /* NULL if there is a problem */
 	const xmlNode *domain;                  /* of that definition, or NULL */
@@ -32,26 +31,33 @@ struct doctor_guest {
 	enum local_firmware firmware;
 };
 
+/* A DRBD resource that this node may run. */
+struct doctor_mirror {
+	const xmlNode *primitive;
+	const char *name, *file; /* DRBD's name for it, and its configuration or "" */
+	const xmlNode *resource; /* in that configuration, or NULL */
+	bool is_primary;
+	bool is_new; /* its replica is UpToDate, but has the generation identifier of a new disk */
+};
+
 /* The network manager that would remove a foreign address from an interface. */
 enum doctor_manager { MANAGER_NONE, MANAGER_NETWORKD, MANAGER_NETWORK_MANAGER };
 
 /* The interface of a virtual IP, as its resource names it or as the agent would choose it. */
 struct doctor_link {
 	const char *resource;
-	char name[LINK_NAME_MAX];
-	char problem[32]; /* "is down", "is missing", or "" */
+	const char *name;
+	const char *problem; /* "is down", "is missing", or NULL */
 	bool missing;
-	char other[IF_NAMESIZE]; /* one that has the address's network, or "" */
+	const char *other; /* one that has the address's network, or NULL */
 	enum doctor_manager manager;
-	char file[128]; /* systemd-networkd's for the link, without its folder */
+	const char *file; /* systemd-networkd's for the link, without its folder */
 };
 
 /* A Corosync link to another node. */
 struct doctor_path {
-	int node, link; /* corosync's numbers */
-	bool cut;       /* the link is down */
-	int mtu;        /* the path MTU that knet has found */
-	int own_mtu;    /* of this node's interface for it; 0: not known */
+	struct corosync_link link;
+	int own_mtu; /* of this node's interface for it; 0: not known */
 };
 
 /* A TCP port of another node that a live migration needs. */
@@ -67,12 +73,6 @@ struct doctor_cut {
 	const char *file;         /* its configuration, or "" */
 	char peer[DRBD_NAME_MAX]; /* "peer" if DRBD does not name it */
 	char state[24];           /* DRBD's connection state */
-};
-
-/* A replica that is UpToDate, but has the generation identifier (UUID) of a new disk. */
-struct doctor_new_replica {
-	const char *resource, *file; /* as in struct doctor_cut */
-	bool primary;
 };
 
 /* The result of an agent's validate-all for one resource. */
@@ -110,7 +110,7 @@ struct doctor_sectors {
 };
 
 struct doctor_facts {
-	const char *node; /* this one, as pacemaker calls it */
+	const char *node; /* this one, as pacemaker calls it; NULL on another machine */
 	time_t now;
 	enum known clock_is_set, two_node, ringd_runs, sbd_runs;
 	enum known quorumd_runs, tiebreak_runs, health_timer_runs;
@@ -135,15 +135,14 @@ struct doctor_facts {
 	xmlDoc *drbd; /* as host_read_drbd() returns it, or NULL */
 	const char *drbd_problem; /* why drbdadm cannot read one of its files, or NULL */
 	const char *drbd_file;    /* that file; "" for DRBD's default */
-	int guests, links, paths, ports, cuts, new_replicas, agents, copies, certificates, holders;
+	int guests, links, paths, ports, cuts, mirrors, agents, copies, certificates, holders;
 	struct doctor_guest *guest;
-	struct key_table *guests_by_resource;
 	struct storage_host *storage; /* its users are the guests */
 	struct doctor_link *link;
 	struct doctor_path *path;
 	struct doctor_port *port;
 	struct doctor_cut *cut;
-	struct doctor_new_replica *new_replica;
+	struct doctor_mirror *mirror;
 	struct doctor_agent *agent;
 	struct doctor_copy *copy;
 	struct doctor_certificate *certificate;
@@ -157,10 +156,10 @@ struct doctor_facts {
 	int failed_checks; /* how many of them timed out or could not run */
 };
 
-/* The clauses of a loop through one of the arrays above. `facts` may be NULL. */
+/* The clauses of a loop through one of the arrays above. */
 /* NOLINTBEGIN(bugprone-macro-parentheses): the arguments are names */
 #define doctor_each(item, facts, array, count)                                                     \
-	const __typeof__(*(facts)->array) *item = (facts) ? (facts)->array : NULL;                 \
+	const __typeof__(*(facts)->array) *item = (facts)->array;                                  \
 	item &&item < (facts)->array + (facts)->count;                                             \
 	item++
 /* NOLINTEND(bugprone-macro-parentheses) */

@@ -247,15 +247,13 @@ static void advise_fencing(
 	}
 }
 
-static struct fence_prospect forecast_host_failure(const struct doctor *doctor, const char *name)
+struct fence_prospect forecast_host_failure(const struct doctor *doctor, const char *name)
 {
 	const struct doctor_facts *facts = doctor->facts;
 
 	return fence_forecast(&(struct fence_scenario){ .cib = doctor->cib,
 		.node = name,
-		.facts = fencing_context_make(
-			NULL, facts ? facts->watchdog : 0, facts ? facts->pill : 0)
-				 .facts });
+		.facts = fencing_context_make(NULL, facts->watchdog, facts->pill).facts });
 }
 
 static void check_target(struct doctor *doctor, const char *name)
@@ -328,8 +326,7 @@ void check_fence_target(struct doctor *doctor)
 		device = next_device(doctor, device)) {
 		const char *node = only_target(doctor, device), *id = xml_get(device, "id");
 
-		if (!node || !cib_next_node(doctor->cib, cib_next_node(doctor->cib, NULL)) ||
-			!constraints_allow(device, node))
+		if (!node || cib_count_nodes(doctor->cib) < 2 || !constraints_allow(device, node))
 			continue;
 		doctor_find(
 			doctor, "fence device '%s' may run on its own target, node '%s'", id, node);
@@ -391,8 +388,8 @@ void check_fence_race(struct doctor *doctor)
 	bool by_priority = fence_seconds(cib_property(doctor->cib, "priority-fencing-delay")) > 0;
 	long delay;
 
-	if (!doctor->facts || doctor->facts->two_node != KNOWN_YES ||
-		fence_priority_delay(doctor->cib) || has_fencing_delay(doctor, one, other))
+	if (doctor->facts->two_node != KNOWN_YES || fence_priority_delay(doctor->cib) ||
+		has_fencing_delay(doctor, one, other))
 		return;
 	device = next_for(doctor, NULL, one);
 	if (!device)
@@ -436,7 +433,7 @@ static bool is_tested(const struct doctor *doctor, const xmlNode *history, const
 /* The fencer of a node that has just joined receives the others' history within half a minute. */
 static bool has_just_joined(const struct doctor *doctor)
 {
-	long long own = doctor->facts ? history_oldest(doctor->cib, doctor->facts->node) : 0;
+	long long own = doctor->facts->node ? history_oldest(doctor->cib, doctor->facts->node) : 0;
 
 	return own && doctor->facts->now - own < 60 && own - history_oldest(doctor->cib, NULL) > 15;
 }
@@ -464,7 +461,7 @@ void check_fence_test(struct doctor *doctor)
 	doctor_advise(doctor,
 		"schedule a test for each node: the command asks for confirmation, has the cluster reboot '%s', and reports the result%s",
 		first,
-		doctor->facts && strcmp(first, doctor->facts->node) == 0
+		doctor->facts->node && strcmp(first, doctor->facts->node) == 0
 			? ". Run it on another node"
 			: "");
 	doctor_command(doctor, "relevo", "drill", "cut", first, "--really", NULL);
@@ -482,7 +479,7 @@ void check_sbd(struct doctor *doctor)
 {
 	const xmlNode *device = next_device(doctor, NULL);
 
-	if (!doctor->facts || doctor->facts->sbd_runs != KNOWN_NO || !cib_fences_nodes(doctor->cib))
+	if (doctor->facts->sbd_runs != KNOWN_NO || !cib_fences_nodes(doctor->cib))
 		return;
 	while (device && !(cib_is_agent(device, pill_agents) &&
 				 fence_device_is_for(device, doctor->facts->node)))
@@ -498,7 +495,7 @@ void check_sbd(struct doctor *doctor)
 void check_pill_time(struct doctor *doctor)
 {
 	const char *name = cib_fencing_option(doctor->cib, CIB_FENCING_TIMEOUT);
-	long pill = doctor->facts ? doctor->facts->pill : 0, ms = FENCE_TIMEOUT_MS;
+	long pill = doctor->facts->pill, ms = FENCE_TIMEOUT_MS;
 	const xmlNode *device = next_device(doctor, NULL);
 	const char *value = arena_printf("%lds", pill + pill / 5 + 10);
 	const char *own; /* the device's own setting overrides the cluster property */

@@ -179,8 +179,8 @@ const char *doctor_locate_disks(
 	for (doctor_each(guest, facts, guest, guests))
 		for (doctor_each_disk(disk, guest)) {
 			struct disk_place *place = disk_place_of(places, disk->path);
-			const xmlNode *mount = doctor_find_unmounted(
-				cib, cib_find_primitive(cib, guest->resource), disk->path);
+			const xmlNode *mount =
+				doctor_find_unmounted(cib, guest->primitive, disk->path);
 
 			place->is_shared |= places->is_silent && !storage_is_device(disk->path);
 			if (mount)

@@ -18,13 +18,22 @@ enum severity {
 
 struct doctor;
 
+typedef void doctor_guest_check(struct doctor *doctor, const struct doctor_guest *guest);
+typedef void doctor_disk_check(
+	struct doctor *doctor, const struct doctor_guest *guest, const struct vm_reference *disk);
+typedef void doctor_mirror_check(struct doctor *doctor, const struct doctor_mirror *mirror);
+
 /* A check reports what it finds. It reads nothing but what struct doctor has. */
 struct doctor_check {
 	const char *name;
 	enum severity severity;
 	const char *summary; /* what it finds, for the list of checks */
 	const char *why;
+	/* It has one of these functions. */
 	void (*run)(struct doctor *doctor);
+	doctor_guest_check *each_guest;
+	doctor_disk_check *each_disk;     /* of each guest */
+	doctor_mirror_check *each_mirror; /* that is in DRBD's configuration */
 };
 
 struct finding {
@@ -35,9 +44,8 @@ struct finding {
 struct doctor {
 	const xmlNode *cib;               /* <cib> */
 	const xmlNode *monitor;           /* <pacemaker-result> of crm_mon, or NULL */
-	const struct doctor_facts *facts; /* of this node, or NULL */
+	const struct doctor_facts *facts; /* of this node; all unknown on another machine */
 	const char *unseen;               /* why crm_mon's output is missing, or NULL */
-	bool lacks_status;                /* the cluster runs, and crm_mon has failed */
 	const char *file;                 /* where the CIB is from; NULL: the cluster */
 	const struct doctor_check *check; /* which runs now */
 	struct finding *findings;

@@ -11,7 +11,6 @@
 
 #include "balancing/served.h"
 #include "base/child.h"
-#include "base/key_table.h"
 #include "base/process.h"
 #include "base/xml_index.h"
 #include "cib/corosync_conf.h"
@@ -26,6 +25,7 @@
 #include "drbd/drbd.h"
 #include "drbd/mirror_tools.h"
 #include "fencing/sbd_config.h"
+#include "guest/drbd/drbd_config.h"
 #include "guest/guest_migrate.h"
 #include "guest/hypervisor.h"
 #include "net/stream.h"
@@ -54,8 +54,7 @@
 #define DATA_PORT     49152 /* the first port for an incoming live migration */
 #define PORT_TIMEOUT  2000
 #define COPY_TIMEOUT  3000
-#define SUM_LENGTH    64               /* of a SHA-256 digest in hexadecimal */
-#define SUM_COLUMN    (SUM_LENGTH + 2) /* the digest and the separator before the file name */
+#define SUM_LENGTH    64 /* of a SHA-256 digest in hexadecimal */
 
 /* Notes a check that has timed out or could not run, unless `text` is NULL. */
 static void add_failed_check(struct doctor_facts *facts, const char *text)
@@ -76,15 +75,14 @@ static const xmlNode *next_allowed_here(const struct doctor_facts *facts, const 
 	return node;
 }
 
-static void gather_firmware(
-	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
+static void gather_firmware(struct doctor_facts *facts, const struct deadline *deadline)
 {
 	const xmlNode **resources = arena_alloc((size_t)facts->guests * sizeof(const xmlNode *));
 	const unsigned char *found;
 	bool is_complete = true;
 
 	for (int i = 0; i < facts->guests; i++)
-		resources[i] = cib_find_primitive(cib, facts->guest[i].resource);
+		resources[i] = facts->guest[i].primitive;
 	found = local_firmware_find(resources, facts->guests, deadline);
 	for (int i = 0; i < facts->guests; i++)
 		if (found && found[i] != LOCAL_FIRMWARE_UNKNOWN)
@@ -101,7 +99,8 @@ static void gather_guests(
 {
 	for (const xmlNode *node = NULL;
 		(node = next_allowed_here(facts, cib, node, guest_agents));) {
-		struct doctor_guest guest = { .resource = xml_get(node, "id"),
+		struct doctor_guest guest = { .primitive = node,
+			.resource = xml_get(node, "id"),
 			.file = hypervisor_resource_file(node) };
 		int r;
 
@@ -114,10 +113,7 @@ static void gather_guests(
 			arena_append(facts->guest, facts->guests, guest);
 		facts->failed_checks += r == -ETIMEDOUT;
 	}
-	gather_firmware(facts, cib, deadline);
-	facts->guests_by_resource = key_table_new(facts->guests);
-	for (int i = 0; i < facts->guests; i++)
-		key_table_add(facts->guests_by_resource, facts->guest[i].resource, i);
+	gather_firmware(facts, deadline);
 }
 
 /* DRBD's configuration, in each file that a mirror names. */
@@ -127,10 +123,15 @@ static void gather_drbd(
 	struct host_call call = { .host = facts->node };
 	struct words files = { 0 };
 
-	for (const xmlNode *mirror = NULL;
-		(mirror = next_allowed_here(facts, cib, mirror, mirror_agents));)
-		if (!words_contain(&files, cib_parameter(mirror, "drbdconf")))
-			words_add(&files, cib_parameter(mirror, "drbdconf"));
+	for (const xmlNode *node = NULL;
+		(node = next_allowed_here(facts, cib, node, mirror_agents));) {
+		const struct doctor_mirror mirror = { .primitive = node,
+			.name = cib_parameter(node, "drbd_resource"),
+			.file = cib_parameter(node, "drbdconf") };
+
+		arena_append(facts->mirror, facts->mirrors, mirror);
+		words_add_once(&files, mirror.file);
+	}
 	if (!files.count)
 		return;
 	call.commands = shell_command("relevo_drbd_configs %p", &files);
@@ -145,6 +146,8 @@ static void gather_drbd(
 		}
 	facts->drbd = host_read_drbd(call.text, facts->node);
 	xml_freeze(facts->drbd);
+	for (int i = 0; i < facts->mirrors; i++)
+		facts->mirror[i].resource = drbd_config_find(facts->drbd, facts->mirror[i].name);
 }
 
 /* UUID_JUST_CREATED of DRBD 8.4; the lowest bit is the role. */
@@ -159,46 +162,36 @@ static bool has_no_generation(int minor, const struct deadline *deadline)
 	       (strtoull(text, NULL, 16) | 1) == 5;
 }
 
-static void gather_generation(struct doctor_facts *facts, const struct mirror *mirror,
-	const char *file, const struct deadline *deadline)
+static bool is_new_replica(const struct drbd *drbd, const struct deadline *deadline)
 {
-	const struct drbd *drbd = &mirror->drbd;
-
 	if (drbd->disk != DRBD_UPTODATE || drbd->peers != 1 ||
 		strcmp(drbd->peer[0].name, "peer") != 0)
-		return;
-	for (int i = 0; i < drbd->volumes; i++) {
-		if (!has_no_generation(drbd->minors[i], deadline))
-			continue;
-		arena_append(facts->new_replica, facts->new_replicas,
-			(struct doctor_new_replica){
-				mirror->resource, file, drbd->role == DRBD_PRIMARY });
-		return;
-	}
+		return false;
+	for (int i = 0; i < drbd->volumes; i++)
+		if (has_no_generation(drbd->minors[i], deadline))
+			return true;
+	return false;
 }
 
 /*
  * Finds the disconnected peers and the missing generation identifiers of this node's DRBD
  * resources.
  */
-static void gather_drbd_state(
-	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
+static void gather_drbd_state(struct doctor_facts *facts, const struct deadline *deadline)
 {
-	const xmlNode *node = NULL;
-
-	while ((node = next_allowed_here(facts, cib, node, mirror_agents))) {
-		const char *config = cib_parameter(node, "drbdconf");
-		struct mirror mirror = {
-			.resource = cib_parameter(node, "drbd_resource"),
-			.config = *config ? config : "/etc/drbd.conf",
-		};
+	for (int number = 0; number < facts->mirrors; number++) {
+		struct doctor_mirror *known = &facts->mirror[number];
+		struct mirror mirror = { .resource = known->name,
+			.config = *known->file ? known->file : "/etc/drbd.conf" };
 
 		if (!*mirror.resource || mirror_look(&mirror, true, deadline) != 1)
 			continue;
-		gather_generation(facts, &mirror, config, deadline);
+		known->is_primary = mirror.drbd.role == DRBD_PRIMARY;
+		known->is_new = is_new_replica(&mirror.drbd, deadline);
 		for (int i = 0; i < mirror.drbd.peers; i++) {
 			const struct drbd_peer *peer = &mirror.drbd.peer[i];
-			struct doctor_cut cut = { .resource = mirror.resource, .file = config };
+			struct doctor_cut cut = { .resource = mirror.resource,
+				.file = known->file };
 
 			if (peer->connection == DRBD_CONNECTED)
 				continue;
@@ -366,16 +359,6 @@ static bool is_online_peer(const struct doctor_facts *facts, const struct node_s
 	return node->online && node->is_member && !host_name_equal(node->name, facts->node);
 }
 
-/* The ports that a live migration of the guest to any other node needs. */
-static void add_targets(struct doctor_facts *facts, const xmlNode *guest, const xmlNode *monitor)
-{
-	if (!cib_is_true(cib_meta(guest, "allow-migrate")))
-		return;
-	status_each_node (node, monitor)
-		if (is_online_peer(facts, &node) && constraints_allow(guest, node.name))
-			add_ports(facts, guest, node.name);
-}
-
 struct port_probe {
 	const struct doctor_port *ports;
 	const struct deadline *deadline;
@@ -399,7 +382,10 @@ static void gather_ports(struct doctor_facts *facts, const xmlNode *cib, const x
 	const int *errors;
 
 	while ((guest = next_allowed_here(facts, cib, guest, guest_agents)))
-		add_targets(facts, guest, monitor);
+		status_each_node (node, monitor)
+			if (cib_is_true(cib_meta(guest, "allow-migrate")) &&
+				is_online_peer(facts, &node) && constraints_allow(guest, node.name))
+				add_ports(facts, guest, node.name);
 	errors = doctor_run_jobs(probe_port, &(struct port_probe){ facts->port, deadline },
 		facts->ports, sizeof(*errors), deadline);
 	for (int i = 0; i < facts->ports; i++)
@@ -430,48 +416,35 @@ static struct replicated_files list_replicated_files(
 	return list;
 }
 
-/* Fetches the checksums from nodes that allow root to log in without a prompt. */
-static void fetch_checksums(const struct doctor_facts *facts, const struct replicated_files *list,
-	struct host_call calls[], int count, const struct deadline *deadline)
+/*
+ * The checksum of a file in the output of sha256sum, "SUM  FILE", or NULL. The lines are in the
+ * order of the files, so the search begins at `rest`, which it advances.
+ */
+static const char *find_sum(const char **rest, const char *file)
 {
-	struct deadline slice = deadline_slice(deadline, COPY_TIMEOUT);
+	const char *key = arena_printf("  %s\n", file), *found = strstr(*rest, key);
+
+	if (!found || found - *rest < SUM_LENGTH)
+		return NULL;
+	*rest = found + strlen(key);
+	return found - SUM_LENGTH;
+}
+
+/* Fetches the checksums from nodes that allow root to log in without a prompt. */
+static const struct host_call *fetch_checksums(const struct doctor_facts *facts,
+	const struct replicated_files *list, const struct words *hosts,
+	const struct deadline *deadline)
+{
+	const struct host_call *calls;
 	struct words files = { 0 };
 
 	for (int i = 0; i < list->count; i++)
 		words_add(&files, list->file[i].file);
-	for (int i = 0; i < count; i++)
-		calls[i].commands = shell_command("relevo_checksums %p", &files);
-	host_call_all(facts->node, calls, count, &slice);
-	for (int i = 0; i < count; i++)
-		if (strcmp(calls[i].host, facts->node) != 0)
-			ssh_disconnect(facts->node, calls[i].host);
-}
-
-/* Indexes the lines that sha256sum prints, "SUM  FILE", by file. A position is a line's offset. */
-static struct key_table *index_sums(const char *text, int count)
-{
-	struct key_table *table = key_table_new(count);
-
-	for (const char *line = text, *end; (end = strchr(line, '\n')); line = end + 1)
-		if (end - line > SUM_COLUMN)
-			key_table_add_prefix(table, line + SUM_COLUMN,
-				(size_t)(end - line - SUM_COLUMN), (int)(line - text));
-	return table;
-}
-
-/* The checksum of a file in the output of sha256sum, or NULL. */
-static const char *find_sum(
-	const struct host_call *call, const struct key_table *lines, const char *file)
-{
-	size_t length = strlen(file);
-
-	key_table_each (offset, lines, file, (int)call->size - SUM_COLUMN) {
-		const char *name = call->text + offset + SUM_COLUMN;
-
-		if (strncmp(name, file, length) == 0 && name[length] == '\n')
-			return call->text + offset;
-	}
-	return NULL;
+	calls = host_ask_each(facts->node, hosts, shell_command("relevo_checksums %p", &files),
+		deadline_left(deadline_within(deadline, COPY_TIMEOUT)));
+	for (int i = 1; i < hosts->count; i++)
+		ssh_disconnect(facts->node, hosts->word[i]);
+	return calls;
 }
 
 /* With `there` the same as `here`, it finds the services' files that are missing on this node. */
@@ -479,13 +452,12 @@ static void compare_copies(struct doctor_facts *facts, const xmlNode *cib,
 	const struct replicated_files *list, const struct host_call *here,
 	const struct host_call *there)
 {
-	struct key_table *local_lines = index_sums(here->text, list->count);
-	struct key_table *remote_lines = index_sums(there->text, list->count);
+	const char *local_lines = here->text, *remote_lines = there->text;
 
 	for (int i = 0; i < list->count; i++) {
 		struct doctor_copy copy = list->file[i];
-		const char *local = find_sum(here, local_lines, copy.file);
-		const char *remote = find_sum(there, remote_lines, copy.file);
+		const char *local = find_sum(&local_lines, copy.file);
+		const char *remote = find_sum(&remote_lines, copy.file);
 		bool is_wrong = local ? !remote || memcmp(local, remote, SUM_LENGTH) != 0
 				      : here == there && copy.service;
 
@@ -496,8 +468,6 @@ static void compare_copies(struct doctor_facts *facts, const xmlNode *cib,
 		copy.missing = !remote;
 		arena_append(facts->copy, facts->copies, copy);
 	}
-	key_table_free(local_lines);
-	key_table_free(remote_lines);
 }
 
 static bool needs_files(const struct replicated_files *list, const xmlNode *cib, const char *node)
@@ -512,28 +482,28 @@ static bool needs_files(const struct replicated_files *list, const xmlNode *cib,
 static void gather_copies(struct doctor_facts *facts, const xmlNode *cib, const xmlNode *monitor,
 	const struct deadline *deadline)
 {
-	struct host_call calls[PLAN_HOSTS] = { { .host = facts->node } };
+	const struct host_call *calls;
 	const struct replicated_files list = list_replicated_files(facts, cib);
 	const char *what = facts->guests ? "the VM definitions" : "the files of the services";
-	int count = 1;
+	struct words hosts = *words_split(facts->node);
 
 	if (geteuid() != 0 || !list.count)
 		return;
 	status_each_node (node, monitor) {
 		if (!is_online_peer(facts, &node) || !needs_files(&list, cib, node.name))
 			continue;
-		if (count < PLAN_HOSTS)
-			calls[count++].host = node.name;
+		if (hosts.count < PLAN_HOSTS)
+			words_add(&hosts, node.name);
 		else
 			words_add(&facts->gaps, arena_printf("%s on '%s': run relevo doctor there",
 							what, node.name));
 	}
-	if (count == 1 && list.count == facts->guests)
+	if (hosts.count == 1 && list.count == facts->guests)
 		return;
-	fetch_checksums(facts, &list, calls, count, deadline);
+	calls = fetch_checksums(facts, &list, &hosts, deadline);
 	if (calls[0].status == 0)
 		compare_copies(facts, cib, &list, &calls[0], &calls[0]);
-	for (int i = 1; i < count; i++)
+	for (int i = 1; i < hosts.count; i++)
 		if (calls[0].status == 0 && calls[i].status == 0 &&
 			doctor_compare_sectors(facts, calls[i].host, deadline) == 0)
 			compare_copies(facts, cib, &list, &calls[0], &calls[i]);
@@ -541,8 +511,6 @@ static void gather_copies(struct doctor_facts *facts, const xmlNode *cib, const 
 			words_add(
 				&facts->gaps, arena_printf("%s on '%s': ssh fails, or is too slow",
 						      what, calls[i].host));
-	for (int i = 0; i < count; i++)
-		free(calls[i].text);
 }
 
 static void gather_links(
@@ -576,18 +544,6 @@ static void gather_agents(
 			add_failed_check(facts,
 				arena_printf("the parameters of '%s': its agent does not answer",
 					xml_get(facts->agent[i].primitive, "id")));
-}
-
-static void gather_shared(
-	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
-{
-	const struct storage_access *open = doctor_gather_shared(facts, cib, deadline);
-
-	if (!open)
-		return;
-	words_add(&facts->gaps,
-		arena_printf("the shared storage, networks and files of VMs: %s", open->unchecked));
-	facts->failed_checks += open->is_late;
 }
 
 void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *monitor,
@@ -626,10 +582,10 @@ void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *
 		add_failed_check(ret, "the hypervisor: xl does not answer");
 	doctor_gather_health_timer(ret, cib, deadline_within_part(deadline, 4));
 	gather_saved(ret, cib, &first_part);
-	gather_drbd_state(ret, cib, &first_part);
+	gather_drbd_state(ret, &first_part);
 	doctor_gather_paths(ret, &first_part);
 	gather_copies(ret, cib, monitor, deadline);
 	gather_ports(ret, cib, monitor, deadline);
-	gather_shared(ret, cib, deadline);
+	doctor_gather_shared(ret, deadline);
 	ret->old_connections = old_connections_query(cib);
 }

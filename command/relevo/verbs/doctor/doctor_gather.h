@@ -9,8 +9,7 @@
 /*
  * Gathers the facts that the CIB's resources need on this node. With crm_mon's output (NULL if the
  * CIB is not the live one) it also probes the other nodes' ports. `validation_obstacle` is why
- * agents must not run with this CIB's parameters, or NULL. The facts are in the arena, except
- * for the table `guests_by_resource`.
+ * agents must not run with this CIB's parameters, or NULL. The facts are in the arena.
  */
 void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *monitor,
 	const char *node, const char *validation_obstacle, const struct deadline *deadline);

@@ -23,13 +23,15 @@
 #include "verbs/doctor/doctor_mirrors.h"
 
 /* Reports a disk that is on no DRBD resource, or on one that the VM's parameter lacks. */
-static void check_disk(
+void check_guest_disks(
 	struct doctor *doctor, const struct doctor_guest *guest, const struct vm_reference *disk)
 {
-	const xmlNode *resource = cib_find_primitive(doctor->cib, guest->resource);
+	const xmlNode *resource = guest->primitive;
 	struct words mirrors = replica_list_mirrors(resource);
 	const char *name = mirror_of_disk(doctor, disk);
 
+	if (!doctor->facts->drbd || !cib_next_of_agent(doctor->cib, mirror_agents, NULL))
+		return;
 	if (!name) {
 		if (disk_place_of(&doctor->facts->storage->places, disk->path)->is_shared ||
 			*guest_resource_group(resource) || allow_list_local_host(resource) ||
@@ -51,18 +53,8 @@ static void check_disk(
 	doctor_set_parameter(doctor, guest->resource, "mirrors", words_join(&mirrors, " "));
 }
 
-void check_guest_disks(struct doctor *doctor)
-{
-	if (!doctor->facts || !doctor->facts->drbd ||
-		!cib_next_of_agent(doctor->cib, mirror_agents, NULL))
-		return;
-	for (doctor_each(guest, doctor->facts, guest, guests))
-		for (doctor_each_disk(disk, guest))
-			check_disk(doctor, guest, disk);
-}
-
 /* Reports a disk that is the backing device of a DRBD resource. */
-static void check_backing_disk(
+void check_disk_below(
 	struct doctor *doctor, const struct doctor_guest *guest, const struct vm_reference *disk)
 {
 	const xmlNode *volume =
@@ -79,22 +71,13 @@ static void check_backing_disk(
 			shell_word(guest->file));
 }
 
-void check_disk_below(struct doctor *doctor)
+void check_guest_file(struct doctor *doctor, const struct doctor_guest *guest)
 {
-	for (doctor_each(guest, doctor->facts, guest, guests))
-		for (doctor_each_disk(disk, guest))
-			check_backing_disk(doctor, guest, disk);
-}
-
-void check_guest_file(struct doctor *doctor)
-{
-	for (doctor_each(guest, doctor->facts, guest, guests)) {
-		if (!*guest->problem)
-			continue;
-		doctor_find(doctor, "guest '%s' cannot start on '%s': %s", guest->resource,
-			doctor->facts->node, guest->problem);
-		doctor_advise(doctor, "copy '%s' from a node that has it", guest->file);
-	}
+	if (!*guest->problem)
+		return;
+	doctor_find(doctor, "guest '%s' cannot start on '%s': %s", guest->resource,
+		doctor->facts->node, guest->problem);
+	doctor_advise(doctor, "copy '%s' from a node that has it", guest->file);
 }
 
 void check_guest_copies(struct doctor *doctor)
@@ -242,7 +225,7 @@ static void check_shared_disks(struct doctor *doctor)
 void check_guest_twins(struct doctor *doctor)
 {
 	const struct doctor_facts *facts = doctor->facts;
-	int count = facts ? facts->guests : 0;
+	int count = facts->guests;
 	struct words *values = arena_alloc((size_t)count * sizeof(*values));
 	struct key_table *table = key_table_new(2 * count);
 
@@ -259,21 +242,19 @@ void check_guest_twins(struct doctor *doctor)
 		check_shared_disks(doctor);
 }
 
-void check_autostart(struct doctor *doctor)
+void check_autostart(struct doctor *doctor, const struct doctor_guest *guest)
 {
-	for (doctor_each(guest, doctor->facts, guest, guests)) {
-		if (!guest->autostart)
-			continue;
-		doctor_find(doctor, "'%s' is also started when '%s' boots, without the cluster",
-			guest->resource, doctor->facts->node);
-		doctor_shell(doctor, "%s", guest->autostart);
-	}
+	if (!guest->autostart)
+		return;
+	doctor_find(doctor, "'%s' is also started when '%s' boots, without the cluster",
+		guest->resource, doctor->facts->node);
+	doctor_shell(doctor, "%s", guest->autostart);
 }
 
 /* True if another check explains better why the resource cannot start on this node. */
 static bool is_explained(const struct doctor_facts *facts, const char *resource)
 {
-	key_table_each (i, facts->guests_by_resource, resource, facts->guests)
+	for (int i = 0; i < facts->guests; i++)
 		if (*facts->guest[i].problem && strcmp(facts->guest[i].resource, resource) == 0)
 			return true;
 	for (int i = 0; i < facts->copies; i++)
@@ -281,7 +262,7 @@ static bool is_explained(const struct doctor_facts *facts, const char *resource)
 			strcmp(facts->copy[i].resource, resource) == 0)
 			return true;
 	for (int i = 0; i < facts->links; i++)
-		if (*facts->link[i].problem && strcmp(facts->link[i].resource, resource) == 0)
+		if (facts->link[i].problem && strcmp(facts->link[i].resource, resource) == 0)
 			return true;
 	return false;
 }
@@ -304,55 +285,47 @@ void check_agents(struct doctor *doctor)
  * libvirt gives qemu64 to a VM whose definition names no CPU. That may be intended in a handwritten
  * one, so only those of virt-install count, as `relevo add` writes them.
  */
-void check_guest_cpu(struct doctor *doctor)
+void check_guest_cpu(struct doctor *doctor, const struct doctor_guest *guest)
 {
-	for (doctor_each(guest, doctor->facts, guest, guests)) {
-		const xmlNode *domain = guest->domain;
-		const xmlNode *cpu = xml_child(domain, "cpu"), *model = xml_child(cpu, "model");
-		bool is_custom = !*xml_get(cpu, "mode") || xml_is(cpu, "mode", "custom");
+	const xmlNode *domain = guest->domain;
+	const xmlNode *cpu = xml_child(domain, "cpu"), *model = xml_child(cpu, "model");
+	bool is_custom = !*xml_get(cpu, "mode") || xml_is(cpu, "mode", "custom");
 
-		if (!xml_is(domain, "type", "kvm") || !is_custom ||
-			(model && !xml_has_text(model, "qemu64")) ||
-			!xml_child(xml_child(domain, "metadata"), "libosinfo"))
-			continue;
-		doctor_find(doctor, "guest '%s' has the CPU model qemu64", guest->resource);
-		doctor_advise(doctor, "this takes effect at its next start");
-		doctor_command(doctor, "relevo", "change", guest->resource, "cpu=auto", NULL);
-	}
+	if (!xml_is(domain, "type", "kvm") || !is_custom ||
+		(model && !xml_has_text(model, "qemu64")) ||
+		!xml_child(xml_child(domain, "metadata"), "libosinfo"))
+		return;
+	doctor_find(doctor, "guest '%s' has the CPU model qemu64", guest->resource);
+	doctor_advise(doctor, "this takes effect at its next start");
+	doctor_command(doctor, "relevo", "change", guest->resource, "cpu=auto", NULL);
 }
 
-void check_disk_mode(struct doctor *doctor)
+void check_disk_mode(
+	struct doctor *doctor, const struct doctor_guest *guest, const struct vm_reference *disk)
 {
-	for (doctor_each(guest, doctor->facts, guest, guests)) {
-		for (doctor_each_disk(disk, guest)) {
-			if (!words_contain(&doctor->facts->storage->public_files, disk->path))
-				continue;
-			doctor_find(doctor, "all users can read the disk '%s' of guest '%s'",
-				disk->path, guest->resource);
-			doctor_command(doctor, "chmod", "o-rw", disk->path, NULL);
-		}
-	}
+	if (!words_contain(&doctor->facts->storage->public_files, disk->path))
+		return;
+	doctor_find(doctor, "all users can read the disk '%s' of guest '%s'", disk->path,
+		guest->resource);
+	doctor_command(doctor, "chmod", "o-rw", disk->path, NULL);
 }
 
-void check_guest_firmware(struct doctor *doctor)
+void check_guest_firmware(struct doctor *doctor, const struct doctor_guest *guest)
 {
-	for (doctor_each(guest, doctor->facts, guest, guests)) {
-		if (guest->firmware == LOCAL_FIRMWARE_NONE ||
-			allow_list_local_host(cib_find_primitive(doctor->cib, guest->resource)))
-			continue;
-		doctor_find(doctor, "guest '%s': %s", guest->resource,
-			local_firmware_explain(guest->firmware));
-		if (cib_is_agent(cib_find_primitive(doctor->cib, guest->resource), domain_agent))
-			doctor_command(doctor, "relevo", "change", guest->resource,
-				"firmware=replicated", NULL);
-		else
-			doctor_advise(doctor,
-				"put the files on shared storage, or use the agent ocf:relevo:domain");
-	}
+	if (guest->firmware == LOCAL_FIRMWARE_NONE || allow_list_local_host(guest->primitive))
+		return;
+	doctor_find(
+		doctor, "guest '%s': %s", guest->resource, local_firmware_explain(guest->firmware));
+	if (cib_is_agent(guest->primitive, domain_agent))
+		doctor_command(
+			doctor, "relevo", "change", guest->resource, "firmware=replicated", NULL);
+	else
+		doctor_advise(doctor,
+			"put the files on shared storage, or use the agent ocf:relevo:domain");
 }
 
 /* Protocol A also allows on-congestion pull-ahead. Volumes of one resource keep their order. */
-static void check_protocols(struct doctor *doctor, const struct doctor_guest *guest)
+void check_disk_order(struct doctor *doctor, const struct doctor_guest *guest)
 {
 	struct words resources = { 0 };
 
@@ -368,10 +341,4 @@ static void check_protocols(struct doctor *doctor, const struct doctor_guest *gu
 		doctor_advise(doctor,
 			"on both hosts set 'protocol C;' for it, remove on-congestion, and run drbdadm adjust; or make the disks volumes of one resource");
 	}
-}
-
-void check_disk_order(struct doctor *doctor)
-{
-	for (int i = 0; doctor->facts && doctor->facts->drbd && i < doctor->facts->guests; i++)
-		check_protocols(doctor, &doctor->facts->guest[i]);
 }

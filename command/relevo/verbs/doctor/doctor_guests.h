@@ -5,19 +5,19 @@
 
 #include "verbs/doctor/doctor_findings.h"
 
-void check_guest_file(struct doctor *doctor);
+doctor_guest_check check_guest_file;
 void check_guest_copies(struct doctor *doctor);
 void check_service_files(struct doctor *doctor);
-void check_guest_disks(struct doctor *doctor);
-void check_disk_below(struct doctor *doctor);
+doctor_disk_check check_guest_disks;
+doctor_disk_check check_disk_below;
 void check_guest_twins(struct doctor *doctor);
-void check_autostart(struct doctor *doctor);
+doctor_guest_check check_autostart;
 void check_agents(struct doctor *doctor);
 
-void check_guest_cpu(struct doctor *doctor);
-void check_disk_mode(struct doctor *doctor);
+doctor_guest_check check_guest_cpu;
+doctor_disk_check check_disk_mode;
 
-void check_guest_firmware(struct doctor *doctor);
-void check_disk_order(struct doctor *doctor);
+doctor_guest_check check_guest_firmware;
+doctor_guest_check check_disk_order;
 
 #endif

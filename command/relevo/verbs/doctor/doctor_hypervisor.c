@@ -15,8 +15,7 @@ bool doctor_gather_hypervisor(struct doctor_facts *facts, const struct deadline 
 	struct commands commands = shell_command("relevo_hypervisor_facts");
 	auto_free char *reply = NULL;
 	struct host_facts host;
-	const char *file;
-	size_t size;
+	struct words files;
 
 	if (geteuid() != 0)
 		return true;
@@ -30,9 +29,9 @@ bool doctor_gather_hypervisor(struct doctor_facts *facts, const struct deadline 
 	facts->is_xen = host.is_xen ? KNOWN_YES : KNOWN_NO;
 	facts->has_unbooted_xen = host.has_unbooted_xen;
 	facts->has_io_uring = host.has_io_uring ? KNOWN_YES : KNOWN_NO;
-	file = reply_part(reply, "xendomains", &size);
-	if (host.is_xen && size)
-		facts->xendomains_file = arena_printf("%.*s", (int)strcspn(file, "\n"), file);
+	files = reply_lines(reply, "xendomains");
+	if (host.is_xen && files.count)
+		facts->xendomains_file = files.word[0];
 	return true;
 }
 
@@ -42,15 +41,12 @@ void check_hypervisor(struct doctor *doctor)
 	const struct hypervisor *missing;
 	char names[NAME_LIST_MAX] = "";
 
-	if (!facts || facts->is_xen == KNOWN_NOT)
+	if (facts->is_xen == KNOWN_NOT)
 		return;
 	missing = facts->is_xen == KNOWN_YES ? &hypervisor_kvm : &hypervisor_xen;
-	for (int i = 0; i < facts->guests; i++) {
-		const xmlNode *vm = cib_find_primitive(doctor->cib, facts->guest[i].resource);
-
-		if (hypervisor_of_uri(hypervisor_resource_uri(vm)) == missing)
-			name_list_add(names, "", facts->guest[i].resource);
-	}
+	for (doctor_each(guest, facts, guest, guests))
+		if (hypervisor_of_uri(hypervisor_resource_uri(guest->primitive)) == missing)
+			name_list_add(names, "", guest->resource);
 	if (!*names)
 		return;
 	doctor_find(doctor, "'%s' does not run %s, which these VMs need: %s", facts->node,
@@ -64,26 +60,21 @@ void check_hypervisor(struct doctor *doctor)
 			missing->name);
 }
 
-void check_io_uring(struct doctor *doctor)
+void check_io_uring(struct doctor *doctor, const struct doctor_guest *guest)
 {
-	const struct doctor_facts *facts = doctor->facts;
-
-	for (int i = 0; facts && facts->has_io_uring == KNOWN_NO && i < facts->guests; i++) {
-		const struct doctor_guest *guest = &facts->guest[i];
-
-		if (!guest->domain || !guest_xml_uses_io_uring(guest->domain->doc))
-			continue;
-		doctor_find(doctor, "'%s' uses io_uring, which QEMU cannot use on '%s'",
-			guest->resource, facts->node);
-		doctor_advise(doctor,
-			"enable io_uring here; or write io='threads' in %s on each host, and restart the VM",
-			guest->file);
-	}
+	if (doctor->facts->has_io_uring != KNOWN_NO || !guest->domain ||
+		!guest_xml_uses_io_uring(guest->domain->doc))
+		return;
+	doctor_find(doctor, "'%s' uses io_uring, which QEMU cannot use on '%s'", guest->resource,
+		doctor->facts->node);
+	doctor_advise(doctor,
+		"enable io_uring here; or write io='threads' in %s on each host, and restart the VM",
+		guest->file);
 }
 
 void check_xendomains(struct doctor *doctor)
 {
-	if (!doctor->facts || !doctor->facts->xendomains_file)
+	if (!doctor->facts->xendomains_file)
 		return;
 	doctor_find(doctor,
 		"xendomains saves or migrates the VMs that still run when '%s' shuts down",

@@ -10,7 +10,7 @@
 bool doctor_gather_hypervisor(struct doctor_facts *facts, const struct deadline *deadline);
 
 void check_hypervisor(struct doctor *doctor);
-void check_io_uring(struct doctor *doctor);
+doctor_guest_check check_io_uring;
 void check_xendomains(struct doctor *doctor);
 
 #endif

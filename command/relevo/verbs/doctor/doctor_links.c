@@ -24,23 +24,21 @@
 #include "verbs/doctor/doctor_findings.h"
 
 #define FILE_MAX  (1 << 20)
-#define VALUE     128
 #define SYSTEMD   "{/etc,/run,/usr/local/lib,/usr/lib,/lib}/systemd/"
 #define FILES_OF  "/run/systemd/netif/links/%d"
 #define DEVICE_OF "/run/NetworkManager/devices/%d"
 #define MANAGER   "{/etc,/run,/usr/lib}/NetworkManager/{NetworkManager.conf,conf.d/*.conf}"
 
-/* The last value of a setting in the INI sections with this prefix; false if there is none. */
-static bool read_setting(const char *path, const char *section, const char *name, char value[VALUE])
+/* The last value of a setting in the INI sections with this prefix, or NULL. */
+static const char *read_setting(const char *path, const char *section, const char *name)
 {
 	size_t size, length = strlen(name);
 	auto_free char *text = file_text(path, FILE_MAX, &size);
-	bool inside = !*section, found = false;
-	char *rest;
+	char *rest = text ? text + value_byte_order_mark(text, size) : NULL;
+	const char *value = NULL;
+	bool inside = !*section;
 
-	for (char *line = text ? strtok_r(text + value_byte_order_mark(text, size), "\r\n", &rest)
-			       : NULL;
-		line; line = strtok_r(NULL, "\r\n", &rest)) {
+	for (const char *line; (line = strsep(&rest, "\r\n"));) {
 		const char *at = line + strspn(line, " \t");
 
 		if (*at == '[')
@@ -51,51 +49,49 @@ static bool read_setting(const char *path, const char *section, const char *name
 		if (*at != '=')
 			continue;
 		at += 1 + strspn(at + 1, " \t\"");
-		snprintf(value, VALUE, "%.*s", (int)strcspn(at, " \t\""), at);
-		found = true;
+		value = arena_printf("%.*s", (int)strcspn(at, " \t\""), at);
 	}
-	return found;
+	return value;
 }
 
 /* The same for several files. The file whose name sorts last wins, in whichever directory. */
-static bool read_settings(
-	const char *pattern, const char *section, const char *name, char value[VALUE])
+static const char *read_settings(const char *pattern, const char *section, const char *name)
 {
-	const char *last = "";
+	const char *last = "", *value = NULL;
 	glob_t files;
 
 	if (glob(pattern, GLOB_BRACE, NULL, &files) != 0)
-		return false;
+		return NULL;
 	for (size_t i = 0; i < files.gl_pathc; i++) {
 		const char *base = strrchr(files.gl_pathv[i], '/') + 1;
-		char one[VALUE];
+		const char *found = read_setting(files.gl_pathv[i], section, name);
 
-		if (strcmp(base, last) <= 0 || !read_setting(files.gl_pathv[i], section, name, one))
-			continue;
-		snprintf(value, VALUE, "%s", one);
-		last = base;
+		if (found && strcmp(base, last) > 0) {
+			value = found;
+			last = base;
+		}
 	}
-	if (*last)
-		last = "found"; /* it was a part of `files` */
 	globfree(&files);
-	return *last;
+	return value;
 }
 
 /* True if networkd leaves addresses of others alone on a link with this .network file. */
 static bool networkd_keeps(const char *path)
 {
 	const char *pattern = arena_printf(SYSTEMD "network/%s.d/*.conf", strrchr(path, '/') + 1);
-	char value[VALUE] = "";
+	const char *value = read_settings(pattern, "Network]", "KeepConfiguration");
 	bool keeps = false;
 
-	if (!read_settings(pattern, "Network]", "KeepConfiguration", value) &&
-		!read_setting(path, "Network]", "KeepConfiguration", value) &&
-		!read_settings(SYSTEMD "networkd.conf{,.d/*.conf}", "Network]", "KeepConfiguration",
-			value) &&
-		/* its older name */
-		!read_settings(pattern, "DHCP", "CriticalConnection", value))
-		read_setting(path, "DHCP", "CriticalConnection", value);
-	return strcmp(value, "static") == 0 || (value_bool(value, &keeps) == 0 && keeps);
+	if (!value)
+		value = read_setting(path, "Network]", "KeepConfiguration");
+	if (!value)
+		value = read_settings(
+			SYSTEMD "networkd.conf{,.d/*.conf}", "Network]", "KeepConfiguration");
+	if (!value) /* its older name */
+		value = read_settings(pattern, "DHCP", "CriticalConnection");
+	if (!value)
+		value = read_setting(path, "DHCP", "CriticalConnection");
+	return value && (strcmp(value, "static") == 0 || (value_bool(value, &keeps) == 0 && keeps));
 }
 
 /* True if NetworkManager leaves a link's addresses alone while it has no carrier. */
@@ -107,19 +103,14 @@ static bool manager_keeps(const char *link)
 	if (glob(MANAGER, GLOB_BRACE, NULL, &files) != 0)
 		return false;
 	for (size_t i = 0; i < files.gl_pathc && !keeps; i++) {
-		char value[VALUE] = "", device[VALUE] = "*";
-		bool flag = true;
+		const char *value = read_setting(files.gl_pathv[i], "", "ignore-carrier");
+		const char *device = read_setting(files.gl_pathv[i], "device", "match-device");
 
-		if (!read_setting(files.gl_pathv[i], "", "ignore-carrier", value) &&
-			!read_setting(files.gl_pathv[i], "main", "ignore-carrier", value) &&
-			!read_setting(files.gl_pathv[i], "device", "ignore-carrier", value))
+		if (!value || (device && !strchr(device, '*') && !strstr(device, link)))
 			continue;
-		read_setting(files.gl_pathv[i], "device", "match-device", device);
 		/* [main] has a list of devices, [device] a yes */
-		value_bool(value, &flag);
-		keeps = flag && *value && (strchr(device, '*') || strstr(device, link)) &&
-			(value_bool(value, &flag) == 0 || strchr(value, '*') ||
-				strstr(value, link));
+		if (value_bool(value, &keeps) < 0)
+			keeps = strchr(value, '*') || strstr(value, link);
 	}
 	globfree(&files);
 	return keeps;
@@ -128,15 +119,15 @@ static bool manager_keeps(const char *link)
 /* Finds the network manager that would remove a foreign address from the link. */
 static void find_manager(const struct link *link, struct doctor_link *ret)
 {
-	char value[VALUE];
+	const char *file = read_setting(arena_printf(FILES_OF, link->index), "", "NETWORK_FILE");
+	const char *managed =
+		read_setting(arena_printf(DEVICE_OF, link->index), "device", "managed");
 
-	if (read_setting(arena_printf(FILES_OF, link->index), "", "NETWORK_FILE", value) &&
-		*value == '/' && !networkd_keeps(value)) {
+	if (file && *file == '/' && !networkd_keeps(file)) {
 		ret->manager = MANAGER_NETWORKD;
-		snprintf(ret->file, sizeof(ret->file), "%s", strrchr(value, '/') + 1);
+		ret->file = strrchr(file, '/') + 1;
 	}
-	if (read_setting(arena_printf(DEVICE_OF, link->index), "device", "managed", value) &&
-		strcmp(value, "true") == 0 && !manager_keeps(link->name))
+	if (managed && strcmp(managed, "true") == 0 && !manager_keeps(link->name))
 		ret->manager = MANAGER_NETWORK_MANAGER;
 }
 
@@ -155,30 +146,27 @@ bool doctor_look_up_link(
 	const char *nic, const char *ip, const struct deadline *deadline, struct doctor_link *ret)
 {
 	auto_netlink struct netlink netlink = { 0 };
-	const char *problem;
 	struct link link;
 	int r;
 
-	snprintf(ret->name, sizeof(ret->name), "%.*s", (int)strcspn(nic, ":"), nic);
+	ret->name = arena_printf("%.*s", (int)strcspn(nic, ":"), nic);
 	if (netlink_open(&netlink, 0, deadline) < 0)
 		return false;
 	if (!*ret->name) {
 		if (!find_other(&netlink, ip, &link))
 			return false;
-		snprintf(ret->name, sizeof(ret->name), "%s", link.name);
+		ret->name = arena_printf("%s", link.name);
 		find_manager(&link, ret);
 		return true;
 	}
 	r = link_get(&netlink, ret->name, 0, &link);
 	if (r == -ENODEV) {
 		ret->missing = true;
-		snprintf(ret->problem, sizeof(ret->problem), "is missing");
+		ret->problem = "is missing";
 		if (find_other(&netlink, ip, &link))
-			snprintf(ret->other, sizeof(ret->other), "%s", link.name);
+			ret->other = arena_printf("%s", link.name);
 	} else if (r == 0) {
-		problem = link_problem(&link);
-		if (problem)
-			snprintf(ret->problem, sizeof(ret->problem), "%s", problem);
+		ret->problem = link_problem(&link);
 		find_manager(&link, ret);
 	}
 	return r == 0 || r == -ENODEV;
@@ -231,12 +219,7 @@ void doctor_gather_paths(struct doctor_facts *facts, const struct deadline *dead
 	facts->encrypted = doctor_is_encrypted(links.stats, links.map);
 	for (int i = 0; i < links.count; i++) {
 		const struct corosync_link *link = &links.each[i];
-		struct doctor_path path = {
-			.node = link->node,
-			.link = link->number,
-			.cut = link->is_down,
-			.mtu = link->mtu,
-		};
+		struct doctor_path path = { .link = *link };
 		struct prefix address;
 
 		if (corosync_links_address(&links, link->node, link->number, &address))

@@ -5,7 +5,6 @@
  */
 #include "verbs/doctor/doctor_mirrors.h"
 
-#include "base/key_table.h"
 #include "cli/common.h"
 #include "cluster/constraints.h"
 #include "cluster/node_status.h"
@@ -29,8 +28,6 @@ const char *mirror_of_disk(const struct doctor *doctor, const struct vm_referenc
 void add_mirrors_of_disks(
 	struct words *names, const struct doctor *doctor, const struct doctor_guest *guest)
 {
-	if (!guest)
-		return;
 	for (doctor_each_disk(disk, guest)) {
 		const char *name = mirror_of_disk(doctor, disk);
 
@@ -39,52 +36,47 @@ void add_mirrors_of_disks(
 	}
 }
 
-/* The guest as this node has it, or NULL. */
-static const struct doctor_guest *find_guest(const struct doctor *doctor, const xmlNode *guest)
+/* The mirrors that a guest's parameter `mirrors` names, or that are below its disks on this node.
+ */
+static struct words list_mirrors(const struct doctor *doctor, const xmlNode *primitive)
 {
-	if (!doctor->facts)
-		return NULL;
-	key_table_each (
-		i, doctor->facts->guests_by_resource, xml_get(guest, "id"), doctor->facts->guests)
-		if (xml_is(guest, "id", doctor->facts->guest[i].resource))
-			return &doctor->facts->guest[i];
-	return NULL;
+	struct words names = replica_list_mirrors(primitive);
+
+	for (doctor_each(guest, doctor->facts, guest, guests))
+		if (guest->primitive == primitive)
+			add_mirrors_of_disks(&names, doctor, guest);
+	return names;
 }
 
-/*
- * Calls `each` once for every mirror that a guest's parameter `mirrors` names, or that is below one
- * of its disks on this node. `mirror` is its primitive, or NULL.
- */
-static void mirror_each_guest(
-	struct doctor *doctor, void (*each)(struct doctor *doctor, const xmlNode *guest,
-				       const char *name, const xmlNode *mirror))
+/* Calls `each` for those mirrors of every guest that have a primitive. */
+static void mirror_each_guest(struct doctor *doctor,
+	void (*each)(struct doctor *doctor, const xmlNode *guest, const xmlNode *mirror))
 {
 	cib_each_of_agent (guest, doctor->cib, guest_agents) {
-		struct words names = replica_list_mirrors(guest);
+		const struct words names = list_mirrors(doctor, guest);
 
-		add_mirrors_of_disks(&names, doctor, find_guest(doctor, guest));
 		for (int i = 0; i < names.count; i++)
-			each(doctor, guest, names.word[i],
-				cib_find_mirror(doctor->cib, names.word[i]));
+			if (cib_find_mirror(doctor->cib, names.word[i]))
+				each(doctor, guest, cib_find_mirror(doctor->cib, names.word[i]));
 	}
-}
-
-static void find_missing(
-	struct doctor *doctor, const xmlNode *guest, const char *name, const xmlNode *mirror)
-{
-	if (mirror)
-		return;
-	doctor_find(doctor,
-		"guest '%s' needs the DRBD resource '%s', which no resource of the cluster starts",
-		xml_get(guest, "id"), name);
-	doctor_advise(doctor,
-		"add a resource ocf:relevo:mirror with drbd_resource=%s and role_by=consumer in a clone",
-		name);
 }
 
 void check_mirror_resource(struct doctor *doctor)
 {
-	mirror_each_guest(doctor, find_missing);
+	cib_each_of_agent (guest, doctor->cib, guest_agents) {
+		const struct words names = list_mirrors(doctor, guest);
+
+		for (int i = 0; i < names.count; i++) {
+			if (cib_find_mirror(doctor->cib, names.word[i]))
+				continue;
+			doctor_find(doctor,
+				"guest '%s' needs the DRBD resource '%s', which no resource of the cluster starts",
+				xml_get(guest, "id"), names.word[i]);
+			doctor_advise(doctor,
+				"add a resource ocf:relevo:mirror with drbd_resource=%s and role_by=consumer in a clone",
+				names.word[i]);
+		}
+	}
 }
 
 /* "Promoted", or the word for it that an older schema of the CIB has. */
@@ -98,13 +90,11 @@ static const char *top_id(const xmlNode *resource)
 	return xml_get(cib_top(resource), "id");
 }
 
-static void find_unordered(
-	struct doctor *doctor, const xmlNode *guest, const char *name, const xmlNode *mirror)
+static void find_unordered(struct doctor *doctor, const xmlNode *guest, const xmlNode *mirror)
 {
 	const char *xml;
 
-	(void)name;
-	if (!mirror || constraints_order(mirror, guest))
+	if (constraints_order(mirror, guest))
 		return;
 	doctor_find(doctor, "guest '%s' does not wait for its DRBD resource '%s'",
 		xml_get(guest, "id"), top_id(mirror));
@@ -123,13 +113,11 @@ void check_mirror_order(struct doctor *doctor)
 	mirror_each_guest(doctor, find_unordered);
 }
 
-static void find_uncolocated(
-	struct doctor *doctor, const xmlNode *guest, const char *name, const xmlNode *mirror)
+static void find_uncolocated(struct doctor *doctor, const xmlNode *guest, const xmlNode *mirror)
 {
 	const char *xml, *role = "";
 
-	(void)name;
-	if (!mirror || constraints_join(guest, mirror))
+	if (constraints_join(guest, mirror))
 		return;
 	doctor_find(doctor, "guest '%s' may run where its DRBD resource '%s' does not",
 		xml_get(guest, "id"), top_id(mirror));
@@ -148,10 +136,9 @@ void check_mirror_colocation(struct doctor *doctor)
 }
 
 /* Pacemaker weighs the VM's scores only if the clone has fewer instances than there are nodes. */
-static void find_influence(
-	struct doctor *doctor, const xmlNode *guest, const char *name, const xmlNode *mirror)
+static void find_influence(struct doctor *doctor, const xmlNode *guest, const xmlNode *mirror)
 {
-	const xmlNode *clone = mirror ? cib_clone(mirror) : NULL;
+	const xmlNode *clone = cib_clone(mirror);
 	const char *most = cib_option(clone, "meta_attributes", "clone-max");
 	const xmlNode *constraints = xml_child(cib_configuration(doctor->cib), "constraints");
 	const char *critical = cib_meta(guest, "critical");
@@ -167,7 +154,7 @@ static void find_influence(
 			(influence && !cib_is_true(influence)))
 			continue;
 		doctor_find(doctor, "the failures of guest '%s' can restart its DRBD resource '%s'",
-			top_id(guest), name);
+			top_id(guest), cib_parameter(mirror, "drbd_resource"));
 		if (cib_schema_is_2_1(doctor->cib, true))
 			doctor_modify(doctor,
 				arena_printf("<rsc_colocation id=\"%s\" influence=\"false\"/>",
@@ -184,19 +171,16 @@ void check_mirror_influence(struct doctor *doctor)
 		mirror_each_guest(doctor, find_influence);
 }
 
-/* The promotable clone of a mirror with this id, or NULL. */
-static const xmlNode *find_promotable(const struct doctor *doctor, const char *id)
+/* True if this is the id of the promotable clone of a mirror. */
+static bool is_promotable_mirror(const struct doctor *doctor, const char *id)
 {
 	const xmlNode *top = cib_find_top(doctor->cib, id);
 
-	cib_each_part (node, top) {
-		const xmlNode *clone = cib_clone(node);
-
-		if (xml_is(clone, "id", id) && cib_is_agent(node, mirror_agents) &&
-			cib_is_promotable(clone))
-			return clone;
-	}
-	return NULL;
+	cib_each_part (node, top)
+		if (xml_is(cib_clone(node), "id", id) && cib_is_agent(node, mirror_agents) &&
+			cib_is_promotable(cib_clone(node)))
+			return true;
+	return false;
 }
 
 /* Reports a constraint without the attribute `name`, and suggests setting it to `value`. */
@@ -215,24 +199,22 @@ void check_promoted_role(struct doctor *doctor)
 	const xmlNode *constraints = xml_child(cib_configuration(doctor->cib), "constraints");
 
 	xml_each (node, constraints, "rsc_order")
-		if (find_promotable(doctor, xml_get(node, "first")) &&
+		if (is_promotable_mirror(doctor, xml_get(node, "first")) &&
 			!*xml_get(node, "first-action"))
 			report_missing_role(doctor, node, "first-action", "promote");
 	xml_each (node, constraints, "rsc_colocation")
-		if (find_promotable(doctor, xml_get(node, "with-rsc")) &&
+		if (is_promotable_mirror(doctor, xml_get(node, "with-rsc")) &&
 			!*xml_get(node, "with-rsc-role") && *xml_get(node, "score") != '-')
 			report_missing_role(
 				doctor, node, "with-rsc-role", promoted_role_name(doctor));
 }
 
-static void find_wrong_clone(
-	struct doctor *doctor, const xmlNode *guest, const char *name, const xmlNode *mirror)
+static void find_wrong_clone(struct doctor *doctor, const xmlNode *guest, const xmlNode *mirror)
 {
-	const xmlNode *clone = mirror ? cib_clone(mirror) : NULL;
+	const xmlNode *clone = cib_clone(mirror);
 	const char *id = xml_get(guest, "id");
 
-	(void)name;
-	if (!mirror || !replica_list_mirrors(guest).count)
+	if (!replica_list_mirrors(guest).count)
 		return;
 	if (cib_is_promotable(clone)) {
 		doctor_find(doctor,
@@ -354,10 +336,10 @@ void check_only_copy(struct doctor *doctor)
 	}
 }
 
-/* The VM whose parameter `mirrors` has this name, or NULL. */
-static const xmlNode *find_owner(const struct doctor *doctor, const char *name)
+const xmlNode *find_mirror_owner(
+	const struct doctor *doctor, const char *const agents[], const char *name)
 {
-	cib_each_of_agent (guest, doctor->cib, guest_agents)
+	cib_each_of_agent (guest, doctor->cib, agents)
 		if (guest_resource_has_mirror(guest, name))
 			return guest;
 	return NULL;
@@ -373,7 +355,7 @@ static void find_foreign(
 
 	if (!*name || !replica_list_mirrors(guest).count || guest_resource_has_mirror(guest, name))
 		return;
-	owner = find_owner(doctor, name);
+	owner = find_mirror_owner(doctor, guest_agents, name);
 	if (!owner)
 		return;
 	doctor_find(doctor, "constraint '%s' ties guest '%s' to '%s', a DRBD resource of '%s'",

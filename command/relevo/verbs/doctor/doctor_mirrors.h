@@ -18,10 +18,14 @@ void check_live_move(struct doctor *doctor);
 void check_left_fence(struct doctor *doctor);
 void check_only_copy(struct doctor *doctor);
 
+/* The VM of these agents whose parameter `mirrors` has this name, or NULL. */
+const xmlNode *find_mirror_owner(
+	const struct doctor *doctor, const char *const agents[], const char *name);
+
 /* The name of the DRBD resource that a guest's disk is on, by its device; or NULL. */
 const char *mirror_of_disk(const struct doctor *doctor, const struct vm_reference *disk);
 
-/* Adds those names for all disks of a guest, which may be NULL, unless the list has them. */
+/* Adds those names for all disks of a guest, unless the list has them. */
 void add_mirrors_of_disks(
 	struct words *names, const struct doctor *doctor, const struct doctor_guest *guest);
 

@@ -32,13 +32,13 @@ void check_address_link(struct doctor *doctor)
 	for (doctor_each(link, doctor->facts, link, links)) {
 		const char *name = shell_word(link->name);
 
-		if (!*link->problem)
+		if (!link->problem)
 			continue;
 		doctor_find(doctor, "interface '%s' of address '%s' %s on '%s'", link->name,
 			link->resource, link->problem, doctor->facts->node);
 		if (!link->missing) {
 			doctor_shell(doctor, "ip link set %s up", name);
-		} else if (*link->other) {
+		} else if (link->other) {
 			doctor_advise(doctor,
 				"'%s' has that network here; the command gives it the second name until "
 				"the next boot",
@@ -79,7 +79,7 @@ static void advise_keeping_address(struct doctor *doctor, const struct doctor_li
 
 void check_address_removed(struct doctor *doctor)
 {
-	for (int i = 0; doctor->facts && i < doctor->facts->links; i++) {
+	for (int i = 0; i < doctor->facts->links; i++) {
 		const struct doctor_link *link = &doctor->facts->link[i];
 		bool known = link->manager == MANAGER_NONE;
 
@@ -98,13 +98,11 @@ void check_address_removed(struct doctor *doctor)
 
 void check_address_left(struct doctor *doctor)
 {
-	const char *reports = doctor->facts ? doctor->facts->old_connections : NULL;
-
 	cib_each_primitive (address, doctor->cib) {
 		cib_each_node (node, doctor->cib) {
 			const char *node_name = xml_get(node, "uname");
-			long left = old_connections_count(
-				reports, doctor->cib, xml_get(address, "id"), node_name);
+			long left = old_connections_count(doctor->facts->old_connections,
+				doctor->cib, xml_get(address, "id"), node_name);
 
 			if (left > 0) {
 				doctor_find(doctor,
@@ -140,13 +138,11 @@ static const char *node_name_by_id(const struct doctor *doctor, int number)
 void check_ring(struct doctor *doctor)
 {
 	status_each_node (node, doctor->monitor)
-		for (int i = 0; doctor->facts && i < doctor->facts->paths; i++) {
-			const struct doctor_path *path = &doctor->facts->path[i];
-
-			if (!path->cut || path->node != node.id || !node.online)
+		for (doctor_each(path, doctor->facts, path, paths)) {
+			if (!path->link.is_down || path->link.node != node.id || !node.online)
 				continue;
 			doctor_find(doctor, "corosync on '%s' does not reach '%s' by link %d",
-				doctor->facts->node, node.name, path->link);
+				doctor->facts->node, node.name, path->link.number);
 			doctor_advise(doctor,
 				"look for the cable, the interface, or a firewall that closes UDP ports "
 				"5405 and up; corosync-cfgtool -s shows all links");
@@ -157,18 +153,17 @@ void check_ring(struct doctor *doctor)
 
 void check_mtu(struct doctor *doctor)
 {
-	for (int i = 0; doctor->facts && i < doctor->facts->paths; i++) {
-		const struct doctor_path *path = &doctor->facts->path[i];
-
-		if (path->cut || path->mtu + HEADERS >= path->own_mtu)
+	for (doctor_each(path, doctor->facts, path, paths)) {
+		if (path->link.is_down || path->link.mtu + HEADERS >= path->own_mtu)
 			continue;
-		if (path->mtu < SMALLEST_MTU) /* knet has not measured the link yet */
+		if (path->link.mtu < SMALLEST_MTU) /* knet has not measured the link yet */
 			continue;
 		doctor_find(doctor,
 			"'%s' sends packets of up to %d bytes, and '%s' gets at most %d bytes of data in "
 			"one (link %d)",
-			doctor->facts->node, path->own_mtu, node_name_by_id(doctor, path->node),
-			path->mtu, path->link);
+			doctor->facts->node, path->own_mtu,
+			node_name_by_id(doctor, path->link.node), path->link.mtu,
+			path->link.number);
 		doctor_advise(doctor,
 			"give all interfaces and switches between them one MTU; ip link shows it");
 	}
@@ -178,7 +173,7 @@ void check_encryption(struct doctor *doctor)
 {
 	const xmlNode *node = xml_child(xml_child(cib_configuration(doctor->cib), "nodes"), "node");
 
-	if (!doctor->facts || doctor->facts->encrypted != KNOWN_NO || !xml_next(node, "node"))
+	if (doctor->facts->encrypted != KNOWN_NO || !xml_next(node, "node"))
 		return;
 	doctor_find(doctor, "corosync on '%s' sends its messages unsigned and in clear text",
 		doctor->facts->node);
@@ -191,7 +186,7 @@ void check_encryption(struct doctor *doctor)
 
 void check_saved(struct doctor *doctor)
 {
-	if (!doctor->facts || doctor->facts->cib_is_saved != KNOWN_NO)
+	if (doctor->facts->cib_is_saved != KNOWN_NO)
 		return;
 	doctor_find(doctor, "pacemaker on '%s' no longer saves the cluster's configuration",
 		doctor->facts->node);
@@ -218,14 +213,13 @@ void check_clock(struct doctor *doctor)
 {
 	const xmlNode *state = xml_child(xml_child(doctor->cib, "status"), "node_state");
 
-	if (!doctor->facts)
-		return;
 	if (doctor->facts->clock_is_set == KNOWN_NO) {
 		doctor_find(doctor, "the clock of '%s' is not synchronised", doctor->facts->node);
 		doctor_advise(doctor, "install chrony or systemd-timesyncd first");
 		doctor_shell(doctor, "timedatectl set-ntp true");
 	}
-	for (; state && !doctor->file; state = xml_next(state, "node_state")) {
+	for (; state && doctor->facts->node && !doctor->file;
+		state = xml_next(state, "node_state")) {
 		long ahead = latest_result(state) - (long)doctor->facts->now;
 
 		if (ahead <= CLOCK_TOLERANCE)
@@ -285,24 +279,20 @@ void check_ports(struct doctor *doctor)
 
 void check_ringd(struct doctor *doctor)
 {
-	const xmlNode *guest = cib_next_of_agent(doctor->cib, guest_agents, NULL);
-
-	if (!doctor->facts || doctor->facts->ringd_runs != KNOWN_NO)
-		return;
-	while (guest && !(replica_list_mirrors(guest).count &&
-				constraints_allow(guest, doctor->facts->node)))
-		guest = cib_next_of_agent(doctor->cib, guest_agents, guest);
-	if (!guest)
-		return;
-	doctor_find(doctor, "ringd does not run on '%s'", doctor->facts->node);
-	doctor_shell(doctor, "systemctl enable --now ringd");
+	cib_each_of_agent (guest, doctor->cib, guest_agents)
+		if (doctor->facts->ringd_runs == KNOWN_NO && replica_list_mirrors(guest).count &&
+			constraints_allow(guest, doctor->facts->node)) {
+			doctor_find(doctor, "ringd does not run on '%s'", doctor->facts->node);
+			doctor_shell(doctor, "systemctl enable --now ringd");
+			return;
+		}
 }
 
 void check_device_vote(struct doctor *doctor)
 {
-	const struct votes *votes = doctor->facts ? &doctor->facts->votes : NULL;
+	const struct votes *votes = &doctor->facts->votes;
 
-	for (int i = 0; votes && i < votes->count; i++) {
+	for (int i = 0; i < votes->count; i++) {
 		const char *name = node_name_by_id(doctor, (int)votes->node[i].id);
 		const char *quoted = shell_word(name);
 

@@ -27,8 +27,6 @@ void check_allow_lists(struct doctor *doctor)
 {
 	const struct doctor_facts *facts = doctor->facts;
 
-	if (!facts)
-		return;
 	cib_each_node (node, doctor->cib) {
 		const char *host = xml_get(node, "uname");
 		struct words vms = { 0 };
@@ -51,13 +49,11 @@ void check_allow_lists(struct doctor *doctor)
 
 void check_pool_hosts(struct doctor *doctor)
 {
-	const xmlNode *status = doctor->monitor ? monitor_status(doctor->monitor->doc) : NULL;
-
 	cib_each_node (node, doctor->cib) {
 		const char *host = xml_get(node, "uname");
 		struct words vms = { 0 };
 
-		if (!status || !status_find_node(status, host).online)
+		if (!status_find_node(doctor->monitor, host).online)
 			continue;
 		cib_each_of_agent (vm, doctor->cib, guest_agents)
 			if (allow_list_lacks(vm, node))

@@ -33,7 +33,7 @@ void doctor_gather_health_timer(
 
 void check_health_timer(struct doctor *doctor)
 {
-	if (!doctor->facts || doctor->facts->health_timer_runs != KNOWN_NO)
+	if (doctor->facts->health_timer_runs != KNOWN_NO)
 		return;
 	doctor_find(doctor, PROTECTION_TIMER " is not running or not enabled on '%s'",
 		doctor->facts->node);
@@ -54,15 +54,13 @@ static void find_lacks_of_guests(
 	struct words parameters = { 0 }, definitions = { 0 }, xen = { 0 };
 
 	for (doctor_each(guest, doctor->facts, guest, guests)) {
-		const xmlNode *primitive = cib_find_primitive(doctor->cib, guest->resource);
-
 		if (guest->domain && hypervisor_of_domain(guest->domain) == &hypervisor_xen)
 			words_add(&xen, guest->resource);
-		if (!cib_is_agent(primitive, domain_agent))
+		if (!cib_is_agent(guest->primitive, domain_agent))
 			continue;
 		if (protection_has_cached_disk(guest->domain))
 			words_add(cached, guest->resource);
-		else if (protection_domain_is_incomplete(guest->domain, primitive))
+		else if (protection_domain_is_incomplete(guest->domain, guest->primitive))
 			words_add(&definitions, guest->resource);
 	}
 	cib_each_of_agent (vm, doctor->cib, domain_agent) {
@@ -81,7 +79,7 @@ static void find_lacks_of_network(const struct doctor *doctor, struct words *lac
 {
 	const char *choice = cib_property(doctor->cib, REPLICATION_PROPERTY);
 	const struct second_network network = { .choice = *choice ? choice : REPLICATION_AUTO,
-		.conf = doctor->facts ? doctor->facts->corosync_conf : NULL };
+		.conf = doctor->facts->corosync_conf };
 	struct words hosts = { 0 };
 
 	cib_each_node (node, doctor->cib)

@@ -4,27 +4,27 @@
 
 #include "cli/common.h"
 
-const struct storage_access *doctor_gather_shared(
-	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
+void doctor_gather_shared(struct doctor_facts *facts, const struct deadline *deadline)
 {
-	facts->access = arena_alloc((size_t)(facts->guests + 1) * sizeof(*facts->access));
-	for (int i = 0; i < facts->guests; i++) {
-		const xmlNode *vm = cib_find_primitive(cib, facts->guest[i].resource);
-
-		if (vm)
-			facts->access[facts->accesses++] = (struct storage_access){ .vm = vm,
+	for (doctor_each(guest, facts, guest, guests))
+		arena_append(facts->access, facts->accesses,
+			(struct storage_access){ .vm = guest->primitive,
 				.host = facts->node,
-				.state = facts->guest[i].definition ? DEFINITION_PRESENT
-								    : DEFINITION_MISSING,
-				.definition = facts->guest[i].definition,
-				.is_live = cib_is_true(cib_meta(vm, "allow-migrate")),
-				.wants_drawbacks = true };
-	}
+				.state =
+					guest->definition ? DEFINITION_PRESENT : DEFINITION_MISSING,
+				.definition = guest->definition,
+				.is_live = cib_is_true(cib_meta(guest->primitive, "allow-migrate")),
+				.wants_drawbacks = true });
 	storage_access_ask(facts->node, facts->access, facts->accesses, deadline);
-	for (int i = 0; i < facts->accesses; i++)
-		if (facts->access[i].unchecked)
-			return &facts->access[i];
-	return NULL;
+	for (doctor_each(access, facts, access, accesses)) {
+		if (!access->unchecked)
+			continue;
+		words_add(&facts->gaps,
+			arena_printf("the shared storage, networks and files of VMs: %s",
+				access->unchecked));
+		facts->failed_checks += access->is_late;
+		return;
+	}
 }
 
 static const char *find_reason(const struct storage_access *access, bool is_storage)
@@ -37,7 +37,7 @@ static void report_unmet_needs(struct doctor *doctor, bool is_storage)
 	const struct doctor_facts *facts = doctor->facts;
 	struct words reported = { 0 };
 
-	for (int i = 0; facts && i < facts->accesses; i++) {
+	for (int i = 0; i < facts->accesses; i++) {
 		const char *reason = find_reason(&facts->access[i], is_storage);
 		char names[NAME_LIST_MAX] = "";
 
@@ -67,16 +67,12 @@ void check_guest_needs(struct doctor *doctor)
 
 void check_shared_mounts(struct doctor *doctor)
 {
-	const struct doctor_facts *facts = doctor->facts;
-	struct words reported = { 0 };
+	struct words drawbacks = { 0 };
 
-	for (int i = 0; facts && i < facts->accesses; i++)
-		for (int j = 0; j < facts->access[i].drawbacks.count; j++) {
-			const char *drawback = facts->access[i].drawbacks.word[j];
-
-			if (words_contain(&reported, drawback))
-				continue;
-			words_add(&reported, drawback);
-			doctor_find_reason(doctor, arena_printf("on '%s'", facts->node), drawback);
-		}
+	for (doctor_each(access, doctor->facts, access, accesses))
+		for (int i = 0; i < access->drawbacks.count; i++)
+			words_add_once(&drawbacks, access->drawbacks.word[i]);
+	for (int i = 0; i < drawbacks.count; i++)
+		doctor_find_reason(
+			doctor, arena_printf("on '%s'", doctor->facts->node), drawbacks.word[i]);
 }

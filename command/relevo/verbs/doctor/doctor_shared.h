@@ -4,13 +4,11 @@
 #define RELEVO_DOCTOR_SHARED_H
 
 #include "cli/common.h"
-#include "storage/storage_access.h"
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
 
-/* Needs the guests in `facts`. Returns NULL, or a question that has got no answer. */
-const struct storage_access *doctor_gather_shared(
-	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline);
+/* Needs the guests in `facts`. */
+void doctor_gather_shared(struct doctor_facts *facts, const struct deadline *deadline);
 
 void check_guest_needs(struct doctor *doctor);
 void check_shared_storage(struct doctor *doctor);

@@ -9,30 +9,25 @@
 #include "storage/vm_snapshot.h"
 #include "verbs/doctor/doctor_facts.h"
 
-void check_snapshots(struct doctor *doctor)
+void check_snapshots(struct doctor *doctor, const struct doctor_guest *guest)
 {
 	const struct doctor_facts *facts = doctor->facts;
+	struct snapshot_record record = snapshot_record_read(guest->primitive);
+	auto_free char *reply = NULL;
+	struct commands commands;
+	char why[REASON_MAX];
 
-	for (int i = 0; facts && i < facts->guests; i++) {
-		const struct doctor_guest *guest = &facts->guest[i];
-		const xmlNode *primitive = cib_find_primitive(doctor->cib, guest->resource);
-		struct snapshot_record record = snapshot_record_read(primitive);
-		auto_free char *reply = NULL;
-		struct commands commands;
-		char why[REASON_MAX];
-
-		if (!record.time || !*guest->uuid)
-			continue;
-		commands = shell_command("relevo_check_vm_snapshot %s %lld %d", guest->uuid,
-			record.time, record.volumes);
-		shell_add(&commands, "relevo_check_path %s",
-			vm_snapshot_definition(guest->uuid, record.time));
-		reply = host_run(facts->node, facts->node, commands, cli_options.timeout, why);
-		if (reply)
-			continue;
-		doctor_find(doctor, "the snapshot of '%s' cannot be used on '%s': %s",
-			guest->resource, facts->node, why);
-		doctor_advise(doctor,
-			"roll back on its other host, or delete the snapshot and make a new one");
-	}
+	if (!record.time || !*guest->uuid)
+		return;
+	commands = shell_command(
+		"relevo_check_vm_snapshot %s %lld %d", guest->uuid, record.time, record.volumes);
+	shell_add(&commands, "relevo_check_path %s",
+		vm_snapshot_definition(guest->uuid, record.time));
+	reply = host_run(facts->node, facts->node, commands, cli_options.timeout, why);
+	if (reply)
+		return;
+	doctor_find(doctor, "the snapshot of '%s' cannot be used on '%s': %s", guest->resource,
+		facts->node, why);
+	doctor_advise(
+		doctor, "roll back on its other host, or delete the snapshot and make a new one");
 }

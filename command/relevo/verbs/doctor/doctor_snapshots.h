@@ -5,6 +5,6 @@
 
 #include "verbs/doctor/doctor_findings.h"
 
-void check_snapshots(struct doctor *doctor);
+doctor_guest_check check_snapshots;
 
 #endif

@@ -113,7 +113,7 @@ void check_resync_rate(struct doctor *doctor)
 	const char *first = NULL;
 	int count = 0;
 
-	if (!doctor->facts || !doctor->facts->drbd)
+	if (!doctor->facts->drbd)
 		return;
 	drbd_config_each (resource, doctor->facts->drbd) {
 		const char *name = xml_get(resource, "name");
@@ -133,20 +133,17 @@ void check_resync_rate(struct doctor *doctor)
 		DRBD_RESYNC_OPTIONS(" "), DRBD_BUFFER_OPTIONS);
 }
 
-void check_native_io(struct doctor *doctor)
+void check_native_io(
+	struct doctor *doctor, const struct doctor_guest *guest, const struct vm_reference *disk)
 {
-	for (doctor_each(guest, doctor->facts, guest, guests)) {
-		for (doctor_each_disk(disk, guest)) {
-			if (!xml_is(xml_child(disk->element, "driver"), "io", "native") ||
-				!doctor_find_volume(doctor->facts, disk->path))
-				continue;
-			doctor_find(doctor, "disk '%s' of guest '%s' has io='native'", disk->target,
-				guest->resource);
-			doctor_advise(doctor,
-				"write io='io_uring' in %s on each host (or io='threads' if a host lacks io_uring); it takes effect at the next start",
-				guest->file);
-		}
-	}
+	if (!xml_is(xml_child(disk->element, "driver"), "io", "native") ||
+		!doctor_find_volume(doctor->facts, disk->path))
+		return;
+	doctor_find(
+		doctor, "disk '%s' of guest '%s' has io='native'", disk->target, guest->resource);
+	doctor_advise(doctor,
+		"write io='io_uring' in %s on each host (or io='threads' if a host lacks io_uring); it takes effect at the next start",
+		guest->file);
 }
 
 static bool has_default_io(const struct doctor_facts *facts, const struct doctor_guest *guest)
@@ -165,7 +162,7 @@ void check_default_io(struct doctor *doctor)
 	const struct doctor_facts *facts = doctor->facts;
 	char names[NAME_LIST_MAX] = "";
 
-	if (!facts || !facts->drbd || facts->has_io_uring != KNOWN_YES)
+	if (!facts->drbd || facts->has_io_uring != KNOWN_YES)
 		return;
 	for (int i = 0; i < facts->guests; i++)
 		if (has_default_io(facts, &facts->guest[i]))

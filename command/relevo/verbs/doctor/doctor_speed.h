@@ -10,7 +10,7 @@ void check_migration_limit(struct doctor *doctor);
 void check_migration_priority(struct doctor *doctor);
 void check_transition_delay(struct doctor *doctor);
 void check_resync_rate(struct doctor *doctor);
-void check_native_io(struct doctor *doctor);
+doctor_disk_check check_native_io;
 void check_default_io(struct doctor *doctor);
 
 #endif

@@ -77,7 +77,7 @@ const char *doctor_gather_storage(
 
 void check_lvm_filter(struct doctor *doctor)
 {
-	if (!doctor->facts || !doctor->facts->lvm_reads_drbd)
+	if (!doctor->facts->lvm_reads_drbd)
 		return;
 	doctor_find(doctor, "LVM on '%s' reads DRBD devices", doctor->facts->node);
 	doctor_advise(doctor,
@@ -87,7 +87,7 @@ void check_lvm_filter(struct doctor *doctor)
 
 void check_lvm_activation(struct doctor *doctor)
 {
-	const char *reason = doctor->facts ? doctor->facts->inactive_replica : NULL;
+	const char *reason = doctor->facts->inactive_replica;
 
 	if (reason && *reason)
 		doctor_find_reason(doctor, "a replica cannot start after a boot", reason);

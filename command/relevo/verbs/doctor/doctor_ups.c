@@ -34,7 +34,7 @@ void check_ups_command(struct doctor *doctor)
 {
 	const struct doctor_facts *facts = doctor->facts;
 
-	if (!facts || !facts->ups_file)
+	if (!facts->ups_file)
 		return;
 	doctor_find(doctor, "SHUTDOWNCMD in %s runs relevo shutdown without %s", facts->ups_file,
 		facts->ups_omissions);

@@ -17,17 +17,12 @@
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
 
-static const char *corosync_conf(const struct doctor *doctor)
-{
-	return doctor->facts ? doctor->facts->corosync_conf : NULL;
-}
-
 /* The timeouts that go with this node's watchdog. False if that is not known. */
 static bool find_timeouts(const struct doctor *doctor, struct cluster_timeouts *ret)
 {
-	const char *conf = corosync_conf(doctor);
+	const char *conf = doctor->facts->corosync_conf;
 
-	if (!doctor->facts || !doctor->facts->watchdog)
+	if (!doctor->facts->watchdog)
 		return false;
 	*ret = cluster_timeouts(NETWORK_UNCHANGED, doctor->facts->watchdog, conf ? conf : "");
 	return true;
@@ -35,7 +30,8 @@ static bool find_timeouts(const struct doctor *doctor, struct cluster_timeouts *
 
 static void advise_join(struct doctor *doctor)
 {
-	doctor_advise(doctor, "%s", fencing_watchdog_command(doctor->cib, corosync_conf(doctor)));
+	doctor_advise(
+		doctor, "%s", fencing_watchdog_command(doctor->cib, doctor->facts->corosync_conf));
 }
 
 void check_watchdog(struct doctor *doctor)
@@ -56,7 +52,7 @@ void check_watchdog_idle(struct doctor *doctor)
 {
 	const struct doctor_facts *facts = doctor->facts;
 
-	if (!facts || !fence_is_diskless(doctor->cib) ||
+	if (!facts->node || !fence_is_diskless(doctor->cib) ||
 		!fence_runs_watchdog(doctor->cib, facts->node))
 		return;
 	if (*facts->sbd_node && strcasecmp(facts->sbd_node, facts->node) != 0)
@@ -65,7 +61,7 @@ void check_watchdog_idle(struct doctor *doctor)
 	else if (facts->sbd_lacks_watchdog)
 		doctor_find(doctor, "SBD_WATCHDOG_DEV is /dev/null on '%s'", facts->node);
 	else if (facts->tiebreak_runs == KNOWN_NO &&
-		 watchdog_needs_tiebreak(doctor->cib, corosync_conf(doctor)))
+		 watchdog_needs_tiebreak(doctor->cib, doctor->facts->corosync_conf))
 		doctor_find(doctor,
 			"relevo-tiebreak does not run on '%s', so a cut between two nodes may not reset it",
 			facts->node);
@@ -90,7 +86,7 @@ static void check_qdevice(struct doctor *doctor, const struct cluster_timeouts *
 {
 	long timeout_ms, sync_ms;
 
-	if (!timeouts_read_qdevice(corosync_conf(doctor), &timeout_ms, &sync_ms))
+	if (!timeouts_read_qdevice(doctor->facts->corosync_conf, &timeout_ms, &sync_ms))
 		return;
 	if (sync_ms / 1000 > right->watchdog_s)
 		doctor_find(doctor,
@@ -112,11 +108,12 @@ void check_watchdog_reset(struct doctor *doctor)
 {
 	struct cluster_timeouts right;
 
-	if (!corosync_conf(doctor) || !find_timeouts(doctor, &right))
+	if (!doctor->facts->corosync_conf || !find_timeouts(doctor, &right))
 		return;
 	if (fence_is_diskless(doctor->cib) || doctor->facts->sbd_runs == KNOWN_YES)
 		check_qdevice(doctor, &right);
-	if (fence_is_diskless(doctor->cib) && !watchdog_suits_quorum(corosync_conf(doctor))) {
+	if (fence_is_diskless(doctor->cib) &&
+		!watchdog_suits_quorum(doctor->facts->corosync_conf)) {
 		doctor_find(doctor, "two hosts have watchdog fencing and no quorum node or device");
 		advise_join(doctor);
 	}
@@ -125,7 +122,7 @@ void check_watchdog_reset(struct doctor *doctor)
 void check_watchdog_margin(struct doctor *doctor)
 {
 	const struct doctor_facts *facts = doctor->facts;
-	const char *conf = corosync_conf(doctor);
+	const char *conf = doctor->facts->corosync_conf;
 	struct cluster_timeouts right;
 
 	if (!fence_is_diskless(doctor->cib) || !find_timeouts(doctor, &right))
@@ -153,7 +150,7 @@ void check_watchdog_margin(struct doctor *doctor)
 
 void check_watchdog_network(struct doctor *doctor)
 {
-	const char *conf = corosync_conf(doctor);
+	const char *conf = doctor->facts->corosync_conf;
 
 	if (!conf || !fence_is_diskless(doctor->cib))
 		return;
@@ -192,8 +189,7 @@ void check_watchdog_level(struct doctor *doctor)
 
 void check_softdog(struct doctor *doctor)
 {
-	if (!fence_is_diskless(doctor->cib) || !doctor->facts ||
-		doctor->facts->has_softdog != KNOWN_YES)
+	if (!fence_is_diskless(doctor->cib) || doctor->facts->has_softdog != KNOWN_YES)
 		return;
 	doctor_find(doctor, "sbd on '%s' uses softdog", doctor->facts->node);
 	doctor_advise(doctor,
