@@ -335,34 +335,6 @@ static xmlNode *wrap_configuration(xmlDoc *document)
 	return cib;
 }
 
-static enum exit_code read_saved(const char *path, const struct deadline *deadline, xmlDoc **ret)
-{
-	const char *text;
-	size_t size;
-	int r = doctor_read_file(path, deadline, CLUSTER_CIB_MAX, &text, &size);
-
-	if (r == -EFBIG)
-		return cli_error(0, "cibadmin --query prints one",
-			"'%s' has more than %d MiB, which is too large for a CIB", path,
-			CLUSTER_CIB_MAX >> 20);
-	if (r < 0)
-		return cli_error(0, NULL, "cannot read the configuration: %s", text);
-	*ret = xml_read(text, size);
-	if (*ret && wrap_configuration(*ret) &&
-		xml_child(xmlDocGetRootElement(*ret), "configuration"))
-		return EXIT_OK;
-	return cli_error(0, guess_format(text, size), "'%s' is not a CIB in XML", path);
-}
-
-static enum exit_code read_cluster(xmlDoc **ret)
-{
-	*ret = session_poll(CLUSTER_CIB);
-	if (*ret)
-		return EXIT_OK;
-	return cli_error(0, "--cib=FILE checks a configuration without a cluster",
-		"cannot read the cluster's configuration: %s", session_why());
-}
-
 /* This node's name in the CIB, from Pacemaker or the host name; NULL if it is not in the CIB. */
 static const char *find_node(const xmlNode *cib, bool live)
 {
@@ -451,12 +423,31 @@ static enum exit_code check_cluster(xmlDoc *document, const struct deadline *dea
 	return choose_exit_code(&doctor);
 }
 
+static enum exit_code check_saved_cib(const char *path, const struct deadline *deadline)
+{
+	xmlDoc *document;
+	const char *text;
+	size_t size;
+	int r = doctor_read_file(path, deadline, CLUSTER_CIB_MAX, &text, &size);
+
+	if (r == -EFBIG)
+		return cli_error(0, "cibadmin --query prints one",
+			"'%s' has more than %d MiB, which is too large for a CIB", path,
+			CLUSTER_CIB_MAX >> 20);
+	if (r < 0)
+		return cli_error(0, NULL, "cannot read the configuration: %s", text);
+	document = arena_own_xml(xml_read(text, size));
+	if (document && wrap_configuration(document) &&
+		xml_child(xmlDocGetRootElement(document), "configuration"))
+		return check_cluster(document, deadline);
+	return cli_error(0, guess_format(text, size), "'%s' is not a CIB in XML", path);
+}
+
 static enum exit_code run(char *const operands[])
 {
 	const struct deadline *deadline = session_deadline();
 	const char *unknown = doctor_unknown(doctor_options.skip);
-	xmlDoc *document = NULL;
-	enum exit_code code;
+	xmlDoc *document;
 
 	(void)operands;
 	if (unknown)
@@ -466,10 +457,13 @@ static enum exit_code run(char *const operands[])
 		report_checks(stdout);
 		return EXIT_OK;
 	}
-	code = doctor_options.cib ? read_saved(doctor_options.cib, deadline, &document)
-				  : read_cluster(&document);
-	arena_own_xml(document);
-	return code == EXIT_OK ? check_cluster(document, deadline) : code;
+	if (doctor_options.cib)
+		return check_saved_cib(doctor_options.cib, deadline);
+	document = session_cib();
+	if (!document)
+		return cli_error(0, "--cib=FILE checks a configuration without a cluster",
+			"cannot read the cluster's configuration: %s", session_why());
+	return check_cluster(document, deadline);
 }
 
 const struct subcommand doctor_subcommand = {

@@ -16,7 +16,6 @@
 #include "verbs/doctor/doctor_protection.h"
 #include "verbs/doctor/doctor_recovery.h"
 #include "verbs/doctor/doctor_shared.h"
-#include "verbs/doctor/doctor_snapshots.h"
 #include "verbs/doctor/doctor_speed.h"
 #include "verbs/doctor/doctor_storage.h"
 #include "verbs/doctor/doctor_ups.h"

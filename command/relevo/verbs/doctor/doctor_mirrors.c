@@ -269,11 +269,11 @@ static const xmlNode *find_single_primary(const struct doctor *doctor, const xml
 
 void check_live_move(struct doctor *doctor)
 {
-	cib_each_primitive (guest, doctor->cib) {
+	cib_each_of_agent (guest, doctor->cib, guest_agents) {
 		const char *id = xml_get(guest, "id");
 		const xmlNode *mirror;
 
-		if (!cib_is_agent(guest, guest_agents) || replica_list_mirrors(guest).count ||
+		if (replica_list_mirrors(guest).count ||
 			!cib_is_true(cib_meta(guest, "allow-migrate")))
 			continue;
 		mirror = find_single_primary(doctor, guest);

@@ -19,12 +19,6 @@ void check_maintenance(struct doctor *doctor)
 	doctor_set_property(doctor, "maintenance-mode", "false");
 }
 
-/* True if failure-timeout is set, even to 0, which is a deliberate choice. */
-static bool has_failure_timeout(const xmlNode *resource)
-{
-	return cib_meta(resource, "failure-timeout") != NULL;
-}
-
 static bool has_threshold(const xmlNode *resource)
 {
 	long threshold = cib_score(cib_meta(resource, "migration-threshold"));
@@ -41,8 +35,9 @@ static const char *list_without_failure_timeout(const struct doctor *doctor, boo
 {
 	struct words names = { 0 };
 
+	/* A failure-timeout of 0 is a deliberate choice. */
 	cib_each_primitive (node, doctor->cib)
-		if (!has_failure_timeout(node) && has_threshold(node) == threshold)
+		if (!cib_meta(node, "failure-timeout") && has_threshold(node) == threshold)
 			words_add(&names, xml_get(node, "id"));
 	return words_summarize(&names, NAMES_SHOWN);
 }
@@ -208,16 +203,6 @@ static void suggest_timeout(
 				id, id, action, action, seconds));
 }
 
-/* How long a guest may take to shut down before stop ends it by force, in ms; 0: not given. */
-static long shutdown_time(const xmlNode *guest)
-{
-	const char *text = cib_parameter(guest, "shutdown_timeout");
-	long ms = 0;
-
-	value_duration(text, 1000, &ms);
-	return ms;
-}
-
 /* True if the VM is configured to be destroyed without a shutdown. */
 static bool is_force_stopped(const xmlNode *guest)
 {
@@ -227,14 +212,16 @@ static bool is_force_stopped(const xmlNode *guest)
 
 void check_guest_stop(struct doctor *doctor)
 {
-	cib_each_primitive (guest, doctor->cib) {
-		long stop = cib_timeout(guest, "stop"), shutdown = shutdown_time(guest);
+	cib_each_of_agent (guest, doctor->cib, guest_agents) {
+		long stop = cib_timeout(guest, "stop");
+		long shutdown =
+			0; /* after this many ms, stop ends the guest by force; 0: not given */
 		/* The agent reserves a fifth of the timeout, at most 15 s, for a forced stop. */
 		long usable = stop - (stop / 5 < 15000 ? stop / 5 : 15000);
 		const char *id = xml_get(guest, "id");
 
-		if (!cib_is_agent(guest, guest_agents) || is_force_stopped(guest) ||
-			(shutdown ? usable >= shutdown : stop >= GUEST_STOP))
+		value_duration(cib_parameter(guest, "shutdown_timeout"), 1000, &shutdown);
+		if (is_force_stopped(guest) || (shutdown ? usable >= shutdown : stop >= GUEST_STOP))
 			continue;
 		if (shutdown)
 			doctor_find(doctor,

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Whether the host's own storage stack reads or holds the disks of VMs. */
+/* Whether the host's own storage stack reads or holds the disks of VMs, and has their snapshots. */
 #ifndef RELEVO_DOCTOR_STORAGE_H
 #define RELEVO_DOCTOR_STORAGE_H
 
@@ -14,6 +14,7 @@ const char *doctor_gather_storage(
 void check_lvm_filter(struct doctor *doctor);
 void check_lvm_activation(struct doctor *doctor);
 void check_disk_holders(struct doctor *doctor);
+doctor_guest_check check_snapshots;
 
 /* Compares the backing disks with those on a peer. Returns 0, or -EIO if a host does not answer. */
 int doctor_compare_sectors(

@@ -44,11 +44,10 @@ static enum rule_holds holds_on(const xmlNode *set, const char *node)
 
 static bool has_decidable_rules(const xmlNode *owner, const char *node)
 {
-	const xmlNode *set = xml_child(owner, "instance_attributes");
-
-	while (set && holds_on(set, node) != RULE_MAY_HOLD)
-		set = xml_next(set, "instance_attributes");
-	return !set;
+	xml_each (set, owner, "instance_attributes")
+		if (holds_on(set, node) == RULE_MAY_HOLD)
+			return false;
+	return true;
 }
 
 static bool starts_after_agent(
