@@ -138,9 +138,8 @@ static void check_hops(struct netlink *netlink, const struct route_hop hops[], i
 		if (works || i == 0)
 			chosen = found;
 	}
-	for (int i = 0; i < chosen.count; i++)
-		host_faults_add(
-			faults, chosen.each[i].code, chosen.each[i].subject, chosen.each[i].text);
+	host_faults_each (fault, &chosen)
+		host_faults_add(faults, fault->code, fault->subject, fault->text);
 }
 
 /*

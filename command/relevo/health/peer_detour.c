@@ -19,37 +19,31 @@
 #define RESOLVE_MS  1000 /* for all names together */
 #define UPDATE_MS   5000
 
-#define DETOURS_MAX (2 * CLUSTER_HOSTS_MAX)
-
 struct update {
 	struct deadline deadline, resolving;
 	struct netlink netlink;
 	struct corosync_links links;
-	struct tcp_detour present[DETOURS_MAX];
-	bool is_wanted[DETOURS_MAX];
-	int count;
+	struct tcp_detours present;
 };
 
 /* Lists the present detours. The caller closes the netlink socket, also after a failure. */
 static bool begin_update(struct update *update)
 {
 	update->deadline = deadline_in(UPDATE_MS);
-	if (netlink_open(&update->netlink, 0, &update->deadline) < 0)
-		return false;
-	update->count = tcp_detour_list(&update->netlink, update->present, DETOURS_MAX);
-	return update->count >= 0;
+	return netlink_open(&update->netlink, 0, &update->deadline) == 0 &&
+	       tcp_detour_list(&update->netlink, &update->present) == 0;
 }
 
 static void remove_unwanted(struct update *update)
 {
-	for (int i = 0; i < update->count; i++) {
+	for (int i = 0; i < update->present.count; i++) {
 		char to[PREFIX_TEXT_MAX];
 		int r;
 
-		if (update->is_wanted[i])
+		if (update->present.each[i].is_wanted)
 			continue;
-		r = tcp_detour_remove(&update->netlink, &update->present[i].to);
-		prefix_format(&update->present[i].to, to);
+		r = tcp_detour_remove(&update->netlink, &update->present.each[i].to);
+		prefix_format(&update->present.each[i].to, to);
 		if (r < 0)
 			log_line(LOG_WARNING, "cannot remove the detour for TCP to %s: %s", to,
 				strerror(-r));
@@ -157,11 +151,11 @@ static void update_link(struct update *update, const struct corosync_link *dead,
 
 	if (!plan_detour(update, dead, &wanted))
 		return;
-	for (int i = 0; i < update->count; i++) {
-		if (!prefix_same_address(&update->present[i].to, &wanted.to))
+	for (int i = 0; i < update->present.count; i++) {
+		if (!prefix_same_address(&update->present.each[i].to, &wanted.to))
 			continue;
-		update->is_wanted[i] = true;
-		if (!is_complete(&update->present[i], &wanted))
+		update->present.each[i].is_wanted = true;
+		if (!is_complete(&update->present.each[i], &wanted))
 			add_detour(update, &wanted, dead->number);
 		return;
 	}
@@ -190,7 +184,7 @@ void peer_detours_update(const struct words *cut_hosts, const char *self)
 {
 	struct update update = { 0 };
 
-	if (begin_update(&update) && (update.count || cut_hosts->count))
+	if (begin_update(&update) && (update.present.count || cut_hosts->count))
 		update_links(&update, cut_hosts, self);
 	netlink_close(&update.netlink);
 }
@@ -198,7 +192,7 @@ void peer_detours_update(const struct words *cut_hosts, const char *self)
 bool peer_detours_exist(void)
 {
 	struct update update = { 0 };
-	bool exists = begin_update(&update) && update.count > 0;
+	bool exists = begin_update(&update) && update.present.count > 0;
 
 	netlink_close(&update.netlink);
 	return exists;

@@ -79,12 +79,9 @@ static const struct rule rules[PREFLIGHT_PROBLEMS][PREFLIGHT_ACTIONS] = {
 static void keep_problem(void *data, const struct problem *problem)
 {
 	struct preflight_problems *all = data;
-	struct problem *copy;
 
 	arena_append(all->each, all->count, *problem);
-	copy = &all->each[all->count - 1];
-	copy->text = arena_printf("%s", problem->text);
-	copy->advice = arena_printf("%s", problem->advice);
+	all->each[all->count - 1].text = arena_printf("%s", problem->text);
 }
 
 /* A wait reports the first problem, so a missing node precedes the replicas that it explains. */

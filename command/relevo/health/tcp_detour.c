@@ -8,33 +8,26 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "cli/arena.h"
 #include "net/address.h"
 #include "net/route.h"
 
 #define RULE_PRIORITY 98 /* before those of rule_set() */
 #define PROTOCOL      ADDRESS_RELEVO
 
-struct listing {
-	struct tcp_detour *each;
-	int count, most;
-};
-
-/* The entry for an address, which is added if necessary; NULL if the list is full. */
-static struct tcp_detour *find_entry(struct listing *listing, const struct prefix *to)
+/* The entry for an address, which is added if necessary. */
+static struct tcp_detour *find_entry(struct tcp_detours *list, const struct prefix *to)
 {
-	for (int i = 0; i < listing->count; i++)
-		if (prefix_same_address(&listing->each[i].to, to))
-			return &listing->each[i];
-	if (listing->count == listing->most)
-		return NULL;
-	listing->each[listing->count] = (struct tcp_detour){ .to = *to };
-	return &listing->each[listing->count++];
+	for (int i = 0; i < list->count; i++)
+		if (prefix_same_address(&list->each[i].to, to))
+			return &list->each[i];
+	arena_append(list->each, list->count, (struct tcp_detour){ .to = *to });
+	return &list->each[list->count - 1];
 }
 
 static int read_rule(const struct nlmsghdr *message, void *data)
 {
 	const struct fib_rule_hdr *info = mnl_nlmsg_get_payload(message);
-	struct tcp_detour *entry = NULL;
 	const struct nlattr *attr;
 	struct prefix to = { 0 };
 	uint32_t table = 0;
@@ -49,16 +42,14 @@ static int read_rule(const struct nlmsghdr *message, void *data)
 			protocol = mnl_attr_get_u8(attr);
 	}
 	if (table == TCP_DETOUR_TABLE && protocol == PROTOCOL && to.family)
-		entry = find_entry(data, &to);
-	if (entry)
-		entry->has_rule = true;
+		find_entry(data, &to)->has_rule = true;
 	return MNL_CB_OK;
 }
 
 static int read_route(const struct nlmsghdr *message, void *data)
 {
 	const struct rtmsg *info = mnl_nlmsg_get_payload(message);
-	struct tcp_detour route = { 0 }, *entry = NULL;
+	struct tcp_detour route = { 0 };
 	const struct nlattr *attr;
 	uint32_t table = 0;
 
@@ -73,26 +64,23 @@ static int read_route(const struct nlmsghdr *message, void *data)
 			table = mnl_attr_get_u32(attr);
 		route_read_gateway(attr, info->rtm_family, &route.via);
 	}
-	if (table == TCP_DETOUR_TABLE && info->rtm_protocol == PROTOCOL && route.to.family)
-		entry = find_entry(data, &route.to);
-	if (entry) {
+	if (table == TCP_DETOUR_TABLE && info->rtm_protocol == PROTOCOL && route.to.family) {
+		struct tcp_detour *entry = find_entry(data, &route.to);
+
 		route.has_rule = entry->has_rule;
 		*entry = route;
 	}
 	return MNL_CB_OK;
 }
 
-int tcp_detour_list(struct netlink *netlink, struct tcp_detour ret[], int most)
+int tcp_detour_list(struct netlink *netlink, struct tcp_detours *list)
 {
-	struct listing listing = { ret, 0, most };
 	union netlink_request request;
 	int r;
 
 	netlink_begin(&request, RTM_GETRULE, NLM_F_DUMP, sizeof(struct fib_rule_hdr));
-	r = netlink_dump(netlink, &request.header, read_rule, &listing);
-	if (r == 0)
-		r = route_dump(netlink, AF_UNSPEC, read_route, &listing);
-	return r < 0 ? r : listing.count;
+	r = netlink_dump(netlink, &request.header, read_rule, list);
+	return r == 0 ? route_dump(netlink, AF_UNSPEC, read_route, list) : r;
 }
 
 static void put_address(union netlink_request *request, uint16_t type, const struct prefix *address)

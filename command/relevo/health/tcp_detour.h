@@ -17,10 +17,16 @@ struct tcp_detour {
 	struct prefix source; /* of new connections */
 	int index;            /* of the link to `via` */
 	bool has_rule;
+	bool is_wanted; /* for the caller */
 };
 
-/* Lists up to `most` detours, also those that lack the rule or the route. The count, or -errno. */
-int tcp_detour_list(struct netlink *netlink, struct tcp_detour ret[], int most);
+struct tcp_detours {
+	struct tcp_detour *each; /* in the arena */
+	int count;
+};
+
+/* Adds all detours to the list, also those that lack the rule or the route. 0 or -errno. */
+int tcp_detour_list(struct netlink *netlink, struct tcp_detours *list);
 
 /* Adds, completes or replaces the detour to an address. 0 or -errno. */
 int tcp_detour_add(struct netlink *netlink, const struct tcp_detour *detour);

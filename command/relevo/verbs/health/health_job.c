@@ -46,22 +46,20 @@ static int overwrite(const char *path, const char *text)
 	auto_close int fd = file_open(path, O_WRONLY, 0);
 	size_t size = strlen(text);
 
-	if (fd < 0)
-		return fd;
-	return write(fd, text, size) == (ssize_t)size && ftruncate(fd, (off_t)size) == 0 ? 0
-											 : -ENOSPC;
+	return fd >= 0 && write(fd, text, size) == (ssize_t)size ? ftruncate(fd, (off_t)size) : -1;
 }
 
-int health_state_save(const char *name, json_t *object)
+void health_state_save(const char *name, json_t *object)
 {
 	auto_free char *text = NULL;
 	int r = state_make_folder();
 
 	json_object_set_new(object, "version", json_integer(VERSION));
 	text = json_dumps(object, JSON_COMPACT);
-	if (r == 0)
-		r = text ? file_write(find_path(name), text, strlen(text), 0600) : -ENOMEM;
-	return r == -ENOSPC && text ? overwrite(find_path(name), text) : r;
+	if (text && r == 0)
+		r = file_write(find_path(name), text, strlen(text), 0600);
+	if (text && r == -ENOSPC)
+		overwrite(find_path(name), text);
 }
 
 void health_state_remove(const char *name)

@@ -31,8 +31,8 @@ struct job_result job_load(const char *name);
 /* The JSON object in the state file of this name, or NULL. It lives until the process exits. */
 const json_t *health_state_load(const char *name);
 
-/* Adds the version of the format, and writes the file. 0 or -errno. */
-int health_state_save(const char *name, json_t *object);
+/* Adds the version of the format, and writes the file if that is possible. */
+void health_state_save(const char *name, json_t *object);
 
 void health_state_remove(const char *name);
 

@@ -65,17 +65,17 @@ static void load_memory(struct round *round)
 	round->self = *json_member(state, "self") ? json_member(state, "self") : NULL;
 }
 
-static int save_memory(const struct round *round)
+static void save_memory(const struct round *round)
 {
 	const struct memory *memory = &round->memory;
-	json_auto_t *state = json_pack("{sIsososososI}", "time", (json_int_t)deadline_now(), "self",
-		json_text(round->self), "current", host_faults_format(&memory->history.current),
-		"ended", host_faults_format(&memory->history.ended), "clocks",
-		json_text(words_join(&memory->clocks, " ")), "decided",
-		(json_int_t)memory->decided);
+	json_auto_t *state = json_pack("{sIsososososIsI}", "time", (json_int_t)deadline_now(),
+		"self", json_text(round->self), "current",
+		host_faults_format(&memory->history.current), "ended",
+		host_faults_format(&memory->history.ended), "clocks",
+		json_text(words_join(&memory->clocks, " ")), "decided", (json_int_t)memory->decided,
+		"minute", (json_int_t)memory->minute);
 
-	json_object_set_new(state, "minute", json_integer(memory->minute));
-	return health_state_save(HEALTH_STATE, state);
+	health_state_save(HEALTH_STATE, state);
 }
 
 static bool is_cut_off(const struct host_faults *faults)

@@ -13,6 +13,7 @@
 #include "cluster/scheduler.h"
 #include "guest/health_marks.h"
 #include "relocate/fencing_risk.h"
+#include "remote/plan_cluster.h"
 
 #define SIMULATIONS_MAX 6
 
@@ -22,23 +23,17 @@ struct steering {
 	struct decision *decision;
 };
 
-static struct words name_nodes(const struct cluster_state *cluster, node_set nodes)
+static const struct words *list_targets(const struct steering *steering, const struct wish *wish)
 {
-	struct words names = { 0 };
-
-	for (int i = 0; i < cluster->nodes; i++)
-		if (node_set_has(nodes, i))
-			words_add(&names, cluster->node[i].name);
-	return names;
+	return words_split(plan_host_list(steering->cluster, wish->targets));
 }
 
 static bool is_placed(const struct steering *steering, const struct wish *wish)
 {
-	const struct words targets = name_nodes(steering->cluster, wish->targets);
 
 	return health_constraint_prefers(
 		health_constraint_find(steering->cluster->cib, steering->self, wish->service->name),
-		&targets);
+		list_targets(steering, wish));
 }
 
 static bool is_wished(const struct steering *steering, const xmlNode *constraint)
@@ -70,11 +65,10 @@ static struct cib_draft draft_wishes(const struct steering *steering, bool is_co
 	}
 	for (int i = 0; is_complete && i < steering->decision->count; i++) {
 		const struct wish *wish = &steering->decision->wishes[i];
-		const struct words targets = name_nodes(steering->cluster, wish->targets);
 
 		if (!is_placed(steering, wish))
-			health_constraint_add(
-				draft.cib, steering->self, wish->service->name, &targets);
+			health_constraint_add(draft.cib, steering->self, wish->service->name,
+				list_targets(steering, wish));
 	}
 	return draft;
 }
