@@ -169,6 +169,19 @@ static void test_ports(void)
 	same_text(says(check_ringd), "ringd does not run on 'a'", "no ringd");
 }
 
+static struct doctor_mirror cut = { .name = "r1",
+	.file = "",
+	.state = { .peers = 1,
+		.peer = { { .name = "peer",
+			.state = "Connecting",
+			.connection = DRBD_CONNECTING } } } };
+
+static void check_cut(struct doctor *doctor)
+{
+	cut.resource = xml_child(xmlDocGetRootElement(facts.drbd), "resource");
+	check_drbd_connection(doctor, &cut);
+}
+
 static void test_cuts(void)
 {
 	static const char config[] =
@@ -176,31 +189,25 @@ static void test_cuts(void)
 		"<host name='b.example.org'><address port='7781'/></host></resource></config>";
 	static const char two_names[] =
 		"<config><resource name='r1'><host name='a'/><host name='old b'/></resource></config>";
-	static struct doctor_cut cut = {
-		.resource = "r1", .file = "", .peer = "peer", .state = "Connecting"
-	};
 
 	facts.drbd = xml_read(config, strlen(config));
-	facts.cuts = 1;
-	facts.cut = &cut;
 	monitor =
 		"<pacemaker-result><nodes><node name='b' online='false'/></nodes></pacemaker-result>";
-	same_text(says(check_drbd_connection), "", "a peer that is gone");
+	same_text(says(check_cut), "", "a peer that is gone");
 	monitor = "<pacemaker-result><nodes><node name='a' online='true'/><node name='b' "
 		  "online='true'/></nodes></pacemaker-result>";
-	same_text(says(check_drbd_connection),
+	same_text(says(check_cut),
 		"DRBD resource 'r1' has no connection with 'b.example.org': Connecting",
 		"a peer that is online");
-	snprintf(cut.state, sizeof(cut.state), "StandAlone");
-	says(check_drbd_connection);
+	strcpy(cut.state.peer[0].state, "StandAlone");
+	says(check_cut);
 	same_text(command, "drbdadm connect r1", "the command that mends it");
 	cut.file = "/etc/drbd vm.conf";
-	says(check_drbd_connection);
+	says(check_cut);
 	same_text(command, "drbdadm -c '/etc/drbd vm.conf' connect r1",
 		"... for a mirror with a configuration of its own");
 	cluster = SPLIT_BRAIN_CIB;
-	same_text(says(check_drbd_connection),
-		"DRBD resource 'r1' is in a split brain with 'b.example.org'",
+	same_text(says(check_cut), "DRBD resource 'r1' is in a split brain with 'b.example.org'",
 		"a split brain is named");
 	same_text(command, "relevo recover r1", "... because drbdadm connect would not resolve it");
 	same_text(says(check_only_copy), "the replicas of r1 have diverged in a split brain",
@@ -208,8 +215,7 @@ static void test_cuts(void)
 	cluster = CIB;
 	xmlFreeDoc(facts.drbd);
 	facts.drbd = xml_read(two_names, strlen(two_names));
-	same_text(says(check_drbd_connection),
-		"DRBD resource 'r1' has no connection with 'old b': StandAlone",
+	same_text(says(check_cut), "DRBD resource 'r1' has no connection with 'old b': StandAlone",
 		"a peer whose section has two names");
 	xmlFreeDoc(facts.drbd);
 	facts.drbd = NULL;
@@ -226,7 +232,7 @@ static void test_generation(void)
 	same_text(says(check_drbd_generation),
 		"DRBD resource 'r1' has the UUID of a new disk on 'a'", "one that has none");
 	same_text(command, "drbdadm disconnect r1 && drbdadm connect r1", "... connects anew");
-	half.is_primary = true;
+	half.state.role = DRBD_PRIMARY;
 	says(check_drbd_generation);
 	same_text(command, "", "... but not as a primary, which would split the brain");
 	facts.mirrors = 0;

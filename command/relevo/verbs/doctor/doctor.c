@@ -301,14 +301,6 @@ static void report_json(const struct doctor *doctor, FILE *to)
 	json_decref(all);
 }
 
-/* Lists all checks. */
-static void report_checks(FILE *to)
-{
-	for (const struct doctor_check *check = doctor_checks; check->name; check++)
-		fprintf(to, "%-20s %-8s %s\n", check->name, name_severity(check->severity),
-			check->summary);
-}
-
 /* Why a text is no CIB, as far as its first bytes tell. */
 static const char *guess_format(const char *text, size_t size)
 {
@@ -382,11 +374,10 @@ static const char *find_validation_obstacle(void)
 
 static enum exit_code choose_exit_code(const struct doctor *doctor)
 {
-	int count = 0;
-
 	for (int severity = doctor_options.least; severity <= SEVERITY_ERROR; severity++)
-		count += report_count(doctor, (enum severity)severity);
-	return count ? EXIT_PROBLEM : EXIT_OK;
+		if (report_count(doctor, (enum severity)severity))
+			return EXIT_PROBLEM;
+	return EXIT_OK;
 }
 
 static enum exit_code check_cluster(xmlDoc *document, const struct deadline *deadline)
@@ -454,7 +445,9 @@ static enum exit_code run(char *const operands[])
 		return cli_error(
 			0, "relevo doctor --list has their names", "'%s' is not a check", unknown);
 	if (doctor_options.list) {
-		report_checks(stdout);
+		for (const struct doctor_check *check = doctor_checks; check->name; check++)
+			printf("%-20s %-8s %s\n", check->name, name_severity(check->severity),
+				check->summary);
 		return EXIT_OK;
 	}
 	if (doctor_options.cib)

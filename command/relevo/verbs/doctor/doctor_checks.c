@@ -18,7 +18,6 @@
 #include "verbs/doctor/doctor_shared.h"
 #include "verbs/doctor/doctor_speed.h"
 #include "verbs/doctor/doctor_storage.h"
-#include "verbs/doctor/doctor_ups.h"
 #include "verbs/doctor/doctor_watchdog.h"
 
 static void check_complete(struct doctor *doctor)
@@ -551,7 +550,7 @@ const struct doctor_check doctor_checks[] = {
 		SEVERITY_ERROR,
 		"A DRBD resource has no connection with a node that is online.",
 		"New writes are not replicated, and are lost if this site fails.",
-		.run = check_drbd_connection,
+		.each_mirror = check_drbd_connection,
 	},
 	{
 		"drbd-generation",

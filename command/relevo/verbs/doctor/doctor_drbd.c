@@ -22,17 +22,6 @@
 /* The secret in the example of drbd.conf(5). */
 #define KNOWN_SECRET "FooFunFactory"
 
-static void find_unknown(struct doctor *doctor, const struct doctor_mirror *mirror)
-{
-	if (!doctor->facts->drbd || drbd_config_host(mirror->resource, doctor->facts->node))
-		return;
-	doctor_find(doctor,
-		"DRBD's configuration on '%s' has no resource '%s'%s, which cluster resource '%s' needs",
-		doctor->facts->node, mirror->name, mirror->resource ? " for this node" : "",
-		xml_get(mirror->primitive, "id"));
-	doctor_advise(doctor, "copy its file in /etc/drbd.d from a node that has it");
-}
-
 /* How drbdadm is called for a configuration. */
 static const char *write_drbdadm(const char *file)
 {
@@ -48,8 +37,15 @@ void check_drbd_resource(struct doctor *doctor)
 			"fix the reported error; `%s dump` checks the whole configuration",
 			write_drbdadm(doctor->facts->drbd_file));
 	}
-	for (doctor_each(mirror, doctor->facts, mirror, mirrors))
-		find_unknown(doctor, mirror);
+	for (doctor_each(mirror, doctor->facts, mirror, mirrors)) {
+		if (!doctor->facts->drbd || drbd_config_host(mirror->resource, doctor->facts->node))
+			continue;
+		doctor_find(doctor,
+			"DRBD's configuration on '%s' has no resource '%s'%s, which cluster resource '%s' needs",
+			doctor->facts->node, mirror->name, mirror->resource ? " for this node" : "",
+			xml_get(mirror->primitive, "id"));
+		doctor_advise(doctor, "copy its file in /etc/drbd.d from a node that has it");
+	}
 }
 
 struct option {
@@ -328,38 +324,42 @@ static bool is_online(const struct doctor *doctor, const xmlNode *peer)
 	return false;
 }
 
-void check_drbd_connection(struct doctor *doctor)
+static void report_cut(
+	struct doctor *doctor, const struct doctor_mirror *mirror, const struct drbd_peer *cut)
 {
-	for (doctor_each(cut, doctor->facts, cut, cuts)) {
-		const xmlNode *peer = find_peer(
-			doctor, drbd_config_find(doctor->facts->drbd, cut->resource), cut->peer);
-		const char *name = shell_word(cut->resource);
-		const char *drbdadm = write_drbdadm(cut->file);
+	const xmlNode *peer = find_peer(doctor, mirror->resource, cut->name);
+	const char *name = shell_word(mirror->name);
+	const char *drbdadm = write_drbdadm(mirror->file);
 
-		if (xml_is(peer, "name", DRBD_VACANT_HOST)) {
-			doctor_find(doctor,
-				"DRBD resource '%s' has no second replica: its host has left",
-				cut->resource);
-			doctor_advise(doctor, "run `relevo join HOST` here to add a new one");
-		}
-		if (!peer || !is_online(doctor, peer))
-			continue;
-		if (split_brain_is_published(doctor->cib, cut->resource)) {
-			doctor_find(doctor, "DRBD resource '%s' is in a split brain with '%s'",
-				cut->resource, xml_get(peer, "name"));
-			doctor_shell(doctor, "relevo recover %s", name);
-			continue;
-		}
-		doctor_find(doctor, "DRBD resource '%s' has no connection with '%s': %s",
-			cut->resource, xml_get(peer, "name"), cut->state);
-		if (strcmp(cut->state, "StandAlone") == 0)
-			doctor_shell(doctor, "%s connect %s", drbdadm, name);
-		else
-			doctor_advise(doctor,
-				"let its TCP port %s through the firewalls of both nodes, or see why it is "
-				"not up on '%s'",
-				xml_get(xml_child(peer, "address"), "port"), xml_get(peer, "name"));
+	if (xml_is(peer, "name", DRBD_VACANT_HOST)) {
+		doctor_find(doctor, "DRBD resource '%s' has no second replica: its host has left",
+			mirror->name);
+		doctor_advise(doctor, "run `relevo join HOST` here to add a new one");
 	}
+	if (!peer || !is_online(doctor, peer))
+		return;
+	if (split_brain_is_published(doctor->cib, mirror->name)) {
+		doctor_find(doctor, "DRBD resource '%s' is in a split brain with '%s'",
+			mirror->name, xml_get(peer, "name"));
+		doctor_shell(doctor, "relevo recover %s", name);
+		return;
+	}
+	doctor_find(doctor, "DRBD resource '%s' has no connection with '%s': %s", mirror->name,
+		xml_get(peer, "name"), cut->state);
+	if (strcmp(cut->state, "StandAlone") == 0)
+		doctor_shell(doctor, "%s connect %s", drbdadm, name);
+	else
+		doctor_advise(doctor,
+			"let its TCP port %s through the firewalls of both nodes, or see why it is "
+			"not up on '%s'",
+			xml_get(xml_child(peer, "address"), "port"), xml_get(peer, "name"));
+}
+
+void check_drbd_connection(struct doctor *doctor, const struct doctor_mirror *mirror)
+{
+	for (int i = 0; i < mirror->state.peers; i++)
+		if (mirror->state.peer[i].connection != DRBD_CONNECTED)
+			report_cut(doctor, mirror, &mirror->state.peer[i]);
 }
 
 /* Reconnecting makes the replica a sync target, which a Primary cannot be. */
@@ -373,7 +373,7 @@ void check_drbd_generation(struct doctor *doctor)
 			continue;
 		doctor_find(doctor, "DRBD resource '%s' has the UUID of a new disk on '%s'",
 			replica->name, doctor->facts->node);
-		if (replica->is_primary) {
+		if (replica->state.role == DRBD_PRIMARY) {
 			doctor_advise(doctor,
 				"move what uses it to the other node (`relevo move`), "
 				"and run `relevo doctor` here again");

@@ -14,7 +14,7 @@ doctor_mirror_check check_drbd_risky_options;
 doctor_mirror_check check_drbd_peer;
 doctor_mirror_check check_drbd_primaries;
 doctor_mirror_check check_drbd_secret;
-void check_drbd_connection(struct doctor *doctor);
+doctor_mirror_check check_drbd_connection;
 void check_drbd_generation(struct doctor *doctor);
 
 doctor_mirror_check check_drbd_quorum;

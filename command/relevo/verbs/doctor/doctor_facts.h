@@ -36,7 +36,7 @@ struct doctor_mirror {
 	const xmlNode *primitive;
 	const char *name, *file; /* DRBD's name for it, and its configuration or "" */
 	const xmlNode *resource; /* in that configuration, or NULL */
-	bool is_primary;
+	struct drbd state;       /* zeroed unless it is up */
 	bool is_new; /* its replica is UpToDate, but has the generation identifier of a new disk */
 };
 
@@ -67,19 +67,11 @@ struct doctor_port {
 	int port, error;     /* 0: there was an answer; or an errno value */
 };
 
-/* A peer to which a DRBD resource on this node is not connected. */
-struct doctor_cut {
-	const char *resource;     /* the DRBD resource's name */
-	const char *file;         /* its configuration, or "" */
-	char peer[DRBD_NAME_MAX]; /* "peer" if DRBD does not name it */
-	char state[24];           /* DRBD's connection state */
-};
-
 /* The result of an agent's validate-all for one resource. */
 struct doctor_agent {
 	const xmlNode *primitive;
 	char problem[256]; /* or "" */
-	bool silent;       /* it did not answer in time */
+	bool has_answered;
 };
 
 /* A VM's definition or a service's file that differs or is missing on a node. */
@@ -135,13 +127,12 @@ struct doctor_facts {
 	xmlDoc *drbd; /* as host_read_drbd() returns it, or NULL */
 	const char *drbd_problem; /* why drbdadm cannot read one of its files, or NULL */
 	const char *drbd_file;    /* that file; "" for DRBD's default */
-	int guests, links, paths, ports, cuts, mirrors, agents, copies, certificates, holders;
+	int guests, links, paths, ports, mirrors, agents, copies, certificates, holders;
 	struct doctor_guest *guest;
 	struct storage_host *storage; /* its users are the guests */
 	struct doctor_link *link;
 	struct doctor_path *path;
 	struct doctor_port *port;
-	struct doctor_cut *cut;
 	struct doctor_mirror *mirror;
 	struct doctor_agent *agent;
 	struct doctor_copy *copy;

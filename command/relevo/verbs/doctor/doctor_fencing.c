@@ -477,13 +477,13 @@ void check_quorum_policy(struct doctor *doctor)
 
 void check_sbd(struct doctor *doctor)
 {
-	const xmlNode *device = next_device(doctor, NULL);
+	const xmlNode *device;
 
 	if (doctor->facts->sbd_runs != KNOWN_NO || !cib_fences_nodes(doctor->cib))
 		return;
-	while (device && !(cib_is_agent(device, pill_agents) &&
-				 fence_device_is_for(device, doctor->facts->node)))
-		device = next_device(doctor, device);
+	device = next_for(doctor, NULL, doctor->facts->node);
+	while (device && !cib_is_agent(device, pill_agents))
+		device = next_for(doctor, device, doctor->facts->node);
 	if (!device && !fence_runs_watchdog(doctor->cib, doctor->facts->node))
 		return;
 	doctor_find(doctor, "sbd does not run on '%s', which is fenced by it", doctor->facts->node);

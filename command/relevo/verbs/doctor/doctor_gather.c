@@ -43,7 +43,6 @@
 #include "verbs/doctor/doctor_protection.h"
 #include "verbs/doctor/doctor_shared.h"
 #include "verbs/doctor/doctor_storage.h"
-#include "verbs/doctor/doctor_ups.h"
 #include "verbs/doctor/doctor_validate.h"
 
 #define CONFIG_MAX (16 << 20)
@@ -173,32 +172,18 @@ static bool is_new_replica(const struct drbd *drbd, const struct deadline *deadl
 	return false;
 }
 
-/*
- * Finds the disconnected peers and the missing generation identifiers of this node's DRBD
- * resources.
- */
+/* Finds the connections and the missing generation identifiers of this node's DRBD resources. */
 static void gather_drbd_state(struct doctor_facts *facts, const struct deadline *deadline)
 {
-	for (int number = 0; number < facts->mirrors; number++) {
-		struct doctor_mirror *known = &facts->mirror[number];
+	for (int i = 0; i < facts->mirrors; i++) {
+		struct doctor_mirror *known = &facts->mirror[i];
 		struct mirror mirror = { .resource = known->name,
 			.config = *known->file ? known->file : "/etc/drbd.conf" };
 
 		if (!*mirror.resource || mirror_look(&mirror, true, deadline) != 1)
 			continue;
-		known->is_primary = mirror.drbd.role == DRBD_PRIMARY;
+		known->state = mirror.drbd;
 		known->is_new = is_new_replica(&mirror.drbd, deadline);
-		for (int i = 0; i < mirror.drbd.peers; i++) {
-			const struct drbd_peer *peer = &mirror.drbd.peer[i];
-			struct doctor_cut cut = { .resource = mirror.resource,
-				.file = known->file };
-
-			if (peer->connection == DRBD_CONNECTED)
-				continue;
-			snprintf(cut.peer, sizeof(cut.peer), "%s", peer->name);
-			snprintf(cut.state, sizeof(cut.state), "%s", peer->state);
-			arena_append(facts->cut, facts->cuts, cut);
-		}
 	}
 }
 
@@ -309,6 +294,29 @@ static void gather_sbd(
 	if (child_run(&child, deadline) == 0 && child.status == 0)
 		facts->has_softdog =
 			strncmp(child.output, "softdog", 7) == 0 ? KNOWN_YES : KNOWN_NO;
+}
+
+/* A file of Network UPS Tools (NUT) that this user may not read counts as none. */
+static void gather_ups(struct doctor_facts *facts, const struct deadline *deadline)
+{
+	/* Debian has the first, and the RPM distributions the second. */
+	static const char *const files[] = { "/etc/nut/upsmon.conf", "/etc/ups/upsmon.conf", NULL };
+	const char *const *file = files;
+	auto_free char *reply = NULL;
+
+	while (*file && access(*file, R_OK) != 0)
+		file++;
+	if (!*file)
+		return;
+	reply = host_run(facts->node, facts->node,
+		shell_command("relevo_find_ups_omissions %s", *file), deadline_left(deadline),
+		NULL);
+	if (!reply) {
+		add_failed_check(facts, "the UPS: upsmon.conf cannot be read");
+	} else if (*reply) {
+		facts->ups_file = *file;
+		facts->ups_omissions = words_join(words_split(reply), " and ");
+	}
 }
 
 static void add_port(struct doctor_facts *facts, const char *node, const char *address, int port)
@@ -531,21 +539,6 @@ static void gather_links(
 	}
 }
 
-static void gather_agents(
-	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
-{
-	cib_each_primitive (node, cib)
-		if (constraints_allow(node, facts->node) && doctor_may_ask(node, facts->node))
-			arena_append(facts->agent, facts->agents,
-				(struct doctor_agent){ .primitive = node });
-	doctor_ask_agents(facts->agent, facts->agents, facts->node, deadline);
-	for (int i = 0; i < facts->agents; i++)
-		if (facts->agent[i].silent)
-			add_failed_check(facts,
-				arena_printf("the parameters of '%s': its agent does not answer",
-					xml_get(facts->agent[i].primitive, "id")));
-}
-
 void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *monitor,
 	const char *node, const char *validation_obstacle, const struct deadline *deadline)
 {
@@ -558,8 +551,7 @@ void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *
 	gather_sbd(ret, cib, &first_part);
 	ret->pill = pill_time_read(cib, &first_part);
 	gather_ringd(ret, &first_part);
-	if (!doctor_gather_ups(ret, &first_part))
-		add_failed_check(ret, "the UPS: upsmon.conf cannot be read");
+	gather_ups(ret, &first_part);
 	if (next_allowed_here(ret, cib, NULL, guest_agents))
 		add_failed_check(ret, doctor_gather_certificates(ret, &first_part));
 	add_failed_check(ret, doctor_gather_service_certificates(ret, cib, &first_part));
@@ -571,7 +563,7 @@ void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *
 	if (validation_obstacle)
 		words_add(&ret->gaps, validation_obstacle);
 	else
-		gather_agents(ret, cib, &first_part);
+		doctor_gather_agents(ret, cib, &first_part);
 	if (!monitor)
 		return;
 	if (ret->corosync_conf && corosync_conf_has_qdevice(ret->corosync_conf) &&

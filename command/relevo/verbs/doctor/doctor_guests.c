@@ -26,15 +26,15 @@
 void check_guest_disks(
 	struct doctor *doctor, const struct doctor_guest *guest, const struct vm_reference *disk)
 {
-	const xmlNode *resource = guest->primitive;
-	struct words mirrors = replica_list_mirrors(resource);
+	struct words mirrors = replica_list_mirrors(guest->primitive);
 	const char *name = mirror_of_disk(doctor, disk);
 
 	if (!doctor->facts->drbd || !cib_next_of_agent(doctor->cib, mirror_agents, NULL))
 		return;
 	if (!name) {
 		if (disk_place_of(&doctor->facts->storage->places, disk->path)->is_shared ||
-			*guest_resource_group(resource) || allow_list_local_host(resource) ||
+			*guest_resource_group(guest->primitive) ||
+			allow_list_local_host(guest->primitive) ||
 			drbd_config_backing(doctor->facts->drbd, doctor->facts->node, disk->path))
 			return;
 		doctor_find(doctor, "no DRBD resource covers disk '%s' of guest '%s'", disk->path,

@@ -128,11 +128,10 @@ void check_address_left(struct doctor *doctor)
 /* The name of the node with corosync's number, which is its id in the CIB. */
 static const char *node_name_by_id(const struct doctor *doctor, int number)
 {
-	const xmlNode *node = xml_child(xml_child(cib_configuration(doctor->cib), "nodes"), "node");
-
-	while (node && atoi(xml_get(node, "id")) != number)
-		node = xml_next(node, "node");
-	return xml_get(node, "uname");
+	cib_each_node (node, doctor->cib)
+		if (atoi(xml_get(node, "id")) == number)
+			return xml_get(node, "uname");
+	return "";
 }
 
 void check_ring(struct doctor *doctor)
@@ -303,4 +302,17 @@ void check_device_vote(struct doctor *doctor)
 			"check that corosync-qnetd runs, that its TCP port 5403 is open, and that corosync-qnetd-tool -l lists no other cluster under this one's name; if relevo-quorumd on one host logs 'keeping the extra vote', reboot the other host, and otherwise");
 		doctor_shell(doctor, "ssh %s systemctl restart corosync-qdevice", quoted);
 	}
+}
+
+/* Finds a SHUTDOWNCMD of NUT as the manual had it before release 0.22.1. */
+void check_ups_command(struct doctor *doctor)
+{
+	const struct doctor_facts *facts = doctor->facts;
+
+	if (!facts->ups_file)
+		return;
+	doctor_find(doctor, "SHUTDOWNCMD in %s runs relevo shutdown without %s", facts->ups_file,
+		facts->ups_omissions);
+	doctor_advise(doctor,
+		"once all hosts have this release, use the line under \"Shut down from a UPS\" in docs/maintenance.md, and restart nut-monitor");
 }

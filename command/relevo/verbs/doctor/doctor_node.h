@@ -17,5 +17,6 @@ void check_versions(struct doctor *doctor);
 void check_ports(struct doctor *doctor);
 void check_ringd(struct doctor *doctor);
 void check_device_vote(struct doctor *doctor);
+void check_ups_command(struct doctor *doctor);
 
 #endif

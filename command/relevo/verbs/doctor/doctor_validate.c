@@ -73,7 +73,11 @@ static bool can_validate(const xmlNode *cib, const xmlNode *resource)
 	return !doctor_makes_link(cib, resource) && !doctor_find_unmounted(cib, resource, NULL);
 }
 
-bool doctor_may_ask(const xmlNode *primitive, const char *node)
+/*
+ * True if a resource can be validated here. That excludes systemd resources, bundles, resources
+ * whose storage is not on this node, and parameters with rules that only Pacemaker can evaluate.
+ */
+static bool may_ask(const xmlNode *primitive, const char *node)
 {
 	const xmlNode *agent = cib_agent(primitive);
 
@@ -233,26 +237,35 @@ static void validate_resource(const void *agents, int number, void *result)
 			"its agent is not installed (there is no %.200s)", path);
 	else if (r == 0 && child.status && (fences || child.status != UNIMPLEMENTED))
 		copy_reason(&child, agent->problem, sizeof(agent->problem));
-	agent->silent = r < 0 && r != -ENOENT;
+	agent->has_answered = r >= 0 || r == -ENOENT;
 }
 
-void doctor_ask_agents(
-	struct doctor_agent *agents, int count, const char *node, const struct deadline *deadline)
+void doctor_gather_agents(
+	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
 {
 	int left = deadline_left(deadline);
 	struct deadline work =
 		deadline_slice(deadline, left > 2 * END_TIME ? left - END_TIME : left / 2);
 	const struct doctor_agent *results;
 
-	validation.node = node;
+	cib_each_primitive (node, cib)
+		if (constraints_allow(node, facts->node) && may_ask(node, facts->node))
+			arena_append(facts->agent, facts->agents,
+				(struct doctor_agent){ .primitive = node });
+	validation.node = facts->node;
 	for (char **variable = environ; variable && *variable; variable++)
 		words_add(&validation.environment, *variable);
 	validation.deadline = &work;
-	results = doctor_run_jobs(validate_resource, agents, count, sizeof(*results), deadline);
-	for (int i = 0; i < count; i++) {
-		if (results[i].primitive)
-			agents[i] = results[i];
-		else
-			agents[i].silent = true;
+	results = doctor_run_jobs(
+		validate_resource, facts->agent, facts->agents, sizeof(*results), deadline);
+	for (int i = 0; i < facts->agents; i++) {
+		if (results[i].has_answered) {
+			facts->agent[i] = results[i];
+			continue;
+		}
+		words_add(&facts->gaps,
+			arena_printf("the parameters of '%s': its agent does not answer",
+				xml_get(facts->agent[i].primitive, "id")));
+		facts->failed_checks++;
 	}
 }

@@ -9,14 +9,8 @@
 #include "cli/common.h"
 #include "verbs/doctor/doctor_facts.h"
 
-/*
- * True if a resource can be validated here. That excludes systemd resources, bundles, resources
- * whose storage is not on this node, and parameters with rules that only Pacemaker can evaluate.
- */
-bool doctor_may_ask(const xmlNode *primitive, const char *node);
-
-/* Validates the resources in parallel, and fills in the results. */
-void doctor_ask_agents(
-	struct doctor_agent *agents, int count, const char *node, const struct deadline *deadline);
+/* Validates in parallel the resources that this node may run, and adds the results to the facts. */
+void doctor_gather_agents(
+	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline);
 
 #endif
