@@ -61,46 +61,37 @@ static const xmlNode *next_failure(const struct cluster_state *cluster, int node
 	return last;
 }
 
-static void find_ignored_failures(struct finder *finder, long long now)
+static void report_failure(
+	struct finder *finder, int node, const xmlNode *record, enum failure_state state)
 {
-	const struct cluster_state *cluster = &finder->query->cluster;
+	const char *id = xml_get(record->parent, "id"), *reason = xml_get(record, "exit-reason");
+	const char *host = finder->query->cluster.node[node].name;
+	const struct problem_subject subject = about_resource_on(id, node_set_of(node));
 	char when[PROBLEM_TIME_MAX];
 
-	for (int i = 0; i < cluster->nodes; i++)
-		for (const xmlNode *one = NULL;
-			(one = next_failure(cluster, i, one, now, FAILURE_IGNORED));) {
-			const char *id = xml_get(one->parent, "id");
-
-			advise_cleanup(
-				finder, "This checks where it runs, and restarts its monitor.", id);
-			report_problem(finder, PROBLEM_MIGRATION_FAILED,
-				about_resource_on(id, node_set_of(i)),
-				"not monitored since a live migration failed on %s at %s, and may run on %s",
-				cluster->node[i].name, problem_time(read_end(one), when),
-				xml_get(one, "migrate_target"));
-		}
+	problem_time(read_end(record), when);
+	if (state == FAILURE_RECENT) {
+		advise_cleanup(finder,
+			"The system log of that node shows why. This clears the failure.", id);
+		report_problem(finder, PROBLEM_MIGRATION_FAILED, subject, FAILURE_FORMAT, host,
+			when, *reason ? ": " : "", reason);
+	} else {
+		advise_cleanup(finder, "This checks where it runs, and restarts its monitor.", id);
+		report_problem(finder, PROBLEM_MIGRATION_FAILED, subject,
+			"not monitored since a live migration failed on %s at %s, and may run on %s",
+			host, when, xml_get(record, "migrate_target"));
+	}
 }
 
 void find_failed_migrations(struct finder *finder, long long now)
 {
 	const struct cluster_state *cluster = &finder->query->cluster;
-	char when[PROBLEM_TIME_MAX];
 
-	for (int i = 0; i < cluster->nodes; i++)
-		for (const xmlNode *one = NULL;
-			(one = next_failure(cluster, i, one, now, FAILURE_RECENT));) {
-			const char *id = xml_get(one->parent, "id"),
-				   *reason = xml_get(one, "exit-reason");
-
-			advise_cleanup(finder,
-				"The system log of that node shows why. This clears the failure.",
-				id);
-			report_problem(finder, PROBLEM_MIGRATION_FAILED,
-				about_resource_on(id, node_set_of(i)), FAILURE_FORMAT,
-				cluster->node[i].name, problem_time(read_end(one), when),
-				*reason ? ": " : "", reason);
-		}
-	find_ignored_failures(finder, now);
+	for (enum failure_state state = FAILURE_RECENT; state <= FAILURE_IGNORED; state++)
+		for (int i = 0; i < cluster->nodes; i++)
+			for (const xmlNode *one = NULL;
+				(one = next_failure(cluster, i, one, now, state));)
+				report_failure(finder, i, one, state);
 }
 
 void show_past_migrations(const struct cluster_state *cluster, long long now, FILE *to)

@@ -75,41 +75,47 @@ void preflight_query_fence_devices(const struct cluster_state *cluster, const ch
 		preflight_stop(ret, "no fence device can fence '%s'", node);
 }
 
-void preflight_query_quorum(
-	const xmlDoc *document, const char *const nodes[], struct preflight *ret)
+/* Checks that the other nodes keep quorum without the named ones, which end with NULL. Pure. */
+static void check_votes(const struct votes *votes, const xmlDoc *document,
+	const char *const names[], struct preflight *ret)
 {
 	const xmlNode *cib = xmlDocGetRootElement(document);
 	const char *without_vote = NULL;
 	long lost[VOTES_NODES];
-	struct votes votes;
 	int count = 0;
 
-	if (!votes_ask(&votes, session_deadline())) {
-		preflight_stop(ret,
-			"cannot determine whether the others have quorum without node '%s': corosync does not report its votes",
-			nodes[0]);
-		return;
-	}
 	cib_each_node (node, cib) {
 		long id = atol(xml_get(node, "id"));
 		int i = 0;
 
-		while (nodes[i] && !xml_is(node, "uname", nodes[i]))
+		while (names[i] && !xml_is(node, "uname", names[i]))
 			i++;
-		if (nodes[i] && votes_has_member(&votes, id) && count < votes.count)
+		if (names[i] && votes_has_member(votes, id) && count < votes->count)
 			lost[count++] = id;
-		else if (votes_lacks_device(&votes, id))
+		else if (votes_lacks_device(votes, id))
 			without_vote = xml_get(node, "uname");
 	}
-	if (votes_suffice(&votes, lost, count) ||
+	if (votes_suffice(votes, lost, count) ||
 		strcasecmp(cib_property(cib, "no-quorum-policy"), "ignore") == 0)
 		return;
 	if (without_vote)
 		preflight_stop(ret,
 			"without node '%s' the others have no quorum: '%s' has no vote from the quorum device (see corosync-qdevice-tool -s there)",
-			nodes[0], without_vote);
+			names[0], without_vote);
 	else
 		preflight_stop(ret,
 			"without node '%s' the others have no quorum: all services would stop",
+			names[0]);
+}
+
+void preflight_query_quorum(const xmlDoc *cib, const char *const nodes[], struct preflight *ret)
+{
+	struct votes votes;
+
+	if (votes_ask(&votes, session_deadline()))
+		check_votes(&votes, cib, nodes, ret);
+	else
+		preflight_stop(ret,
+			"cannot determine whether the others have quorum without node '%s': corosync does not report its votes",
 			nodes[0]);
 }

@@ -59,7 +59,7 @@ struct inventory inventory_load(void)
 		const json_t *one = json_array_get(list, i);
 		long long kind = json_whole_number(one, "kind");
 
-		if (kind >= 0 && kind < DEPENDENCY_KINDS)
+		if (kind < DEPENDENCY_KINDS)
 			arena_append(inventory.each, inventory.count,
 				(struct dependency){ (enum dependency_kind)kind,
 					json_member(one, "name"), json_member(one, "resource") });
