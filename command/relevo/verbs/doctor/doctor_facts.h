@@ -60,6 +60,10 @@ struct doctor_path {
 	int own_mtu; /* of this node's interface for it; 0: not known */
 };
 
+/* QEMU's port range for incoming live migrations (libvirt's qemu.conf). */
+#define MIGRATION_PORT_MIN 49152
+#define MIGRATION_PORT_MAX 49215
+
 /* A TCP port of another node that a live migration needs. */
 struct doctor_port {
 	const char *node;

@@ -50,7 +50,6 @@
 /* The time in ms that Pacemaker may take to save a change, and the polling interval. */
 #define SAVE_TIME     2000
 #define SAVE_INTERVAL 100
-#define DATA_PORT     49152 /* the first port for an incoming live migration */
 #define PORT_TIMEOUT  2000
 #define COPY_TIMEOUT  3000
 #define SUM_LENGTH    64 /* of a SHA-256 digest in hexadecimal */
@@ -357,8 +356,9 @@ static void add_ports(struct doctor_facts *facts, const xmlNode *guest, const ch
 		add_port(facts, node, NULL, port);
 	if (hypervisor_of_uri(parts.hypervisor) == &hypervisor_xen ||
 		(strncmp(parts.hypervisor, "qemu", 4) == 0 && !migrate_has_place())) {
-		add_port(facts, node, NULL, DATA_PORT); /* also the fallback for the address */
-		add_port(facts, node, address, DATA_PORT);
+		add_port(facts, node, NULL,
+			MIGRATION_PORT_MIN); /* also the fallback for the address */
+		add_port(facts, node, address, MIGRATION_PORT_MIN);
 	}
 }
 

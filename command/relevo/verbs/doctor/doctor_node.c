@@ -23,10 +23,6 @@
 /* Characters that need no quoting in a command or a file name. */
 #define PLAIN "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.-"
 
-/* QEMU's port range for incoming live migrations (libvirt's qemu.conf). */
-#define MIGRATION_PORT_MIN 49152
-#define MIGRATION_PORT_MAX 49215
-
 void check_address_link(struct doctor *doctor)
 {
 	for (doctor_each(link, doctor->facts, link, links)) {
