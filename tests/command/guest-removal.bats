@@ -272,14 +272,13 @@ steps() { # PATTERN
 	[ -z "$(steps lvremove)" ]
 }
 
-@test "remove deletes the fail counts of a VM without erasing its history" {
+@test "remove clears the fail counts of a VM, but only after its stop" {
 	shop "$(drive /dev/vg/shop vda)"
 	sed -i "s|</status>|<node_state id='9' uname='kvm-01' in_ccm='true' crmd='online' join='member' expected='member'>\\
 		<transient_attributes id='9'><instance_attributes id='s9'><nvpair id='f9' name='fail-count-shop#monitor_10000' value='1'/>\\
 		</instance_attributes></transient_attributes></node_state>&|" cib.xml
 	plan remove shop
-	grep 'attrd_updater --node kvm-01 .*fail-count-shop#monitor_10000.* --delete' plan
-	run -1 grep -e --cleanup plan
+	grep -A1 'crm_resource --wait' plan | grep -e '--cleanup --resource shop$'
 }
 
 @test "change removes a disk although another VM is based on a different one, and numbers a new disk" {

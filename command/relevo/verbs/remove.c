@@ -31,7 +31,6 @@
 #include "remote/cib_edits.h"
 #include "remote/cib_remove.h"
 #include "remote/cib_steps.h"
-#include "remote/cleanup_steps.h"
 #include "remote/host_facts.h"
 #include "remote/operation.h"
 #include "remote/plan.h"
@@ -59,6 +58,21 @@ static const struct param rows[] = {
 	{ .more = common_options },
 };
 
+/* True if the resource has a fail count, which would outlive the resource. */
+static bool has_fail_count(const xmlNode *node, const char *id)
+{
+	const char *name = xml_get(node, "name");
+	size_t length = strlen(id);
+
+	if (strncmp(name, "fail-count-", 11) == 0 && strncmp(name + 11, id, length) == 0 &&
+		strchr("#", name[11 + length]))
+		return true;
+	for (const xmlNode *child = xml_child(node, NULL); child; child = xml_next(child, NULL))
+		if (has_fail_count(child, id))
+			return true;
+	return false;
+}
+
 /*
  * Number 0 is the VM's resource, and the others are its DRBD resources with their clones; or NULL.
  */
@@ -73,8 +87,8 @@ static const xmlNode *find_resource(const struct guest *guest, int number)
 /* Stops the resources from number `first` to `last`: see find_resource(). */
 static void plan_stop(struct plan *plan, const struct guest *guest, int first, int last)
 {
-	struct words primitives = { 0 };
-	struct commands cleanup;
+	const xmlNode *status = xml_child(xmlDocGetRootElement(guest->cib), "status");
+	struct commands cleanup = { 0 };
 	struct plan_step *step;
 
 	if (!guest->primitive || first > last)
@@ -93,11 +107,11 @@ static void plan_stop(struct plan *plan, const struct guest *guest, int first, i
 			cib_option(resource, "meta_attributes", "target-role"));
 		shell_append(&undo, step->undo);
 		step->undo = undo;
-		cib_each_part (part, resource)
-			words_add(&primitives, xml_get(part, "id"));
+		/* The resource has stopped by then, so the loss of its history interrupts nothing.
+		 */
+		if (has_fail_count(status, xml_get(cib_next_part(resource, NULL), "id")))
+			shell_add(&cleanup, "crm_resource --quiet --cleanup --resource %s", id);
 	}
-	/* A fail count would outlive the resource. */
-	cleanup = cleanup_failures(xmlDocGetRootElement(guest->cib), &primitives, NULL);
 	shell_add(&step->run, "crm_resource --wait --timeout=600");
 	shell_append(&step->run, cleanup);
 	if (cleanup.text) /* until the new probes have ended, a running VM looks stopped */
