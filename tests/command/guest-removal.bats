@@ -263,6 +263,10 @@ steps() { # PATTERN
 	stand_in drbdsetup : # down, which does not show that it has been down all the time
 	plan remove shop --keep-disk
 	[ -z "$(steps lvremove)" ]
+	replicas kvm-01 # and the other host knows that
+	sed -i 's/peer-disk:UpToDate/peer-disk:$([ $disk = UpToDate ] \&\& echo Inconsistent || echo UpToDate)/' bin/drbdsetup
+	plan remove shop --keep-disk
+	[ -z "$(steps lvremove)" ]
 	replicas
 	plan remove shop --keep-disk
 	[ "$(steps lvremove)" = "kvm-02 lvremove /dev/vg/r0" ]

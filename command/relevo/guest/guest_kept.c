@@ -61,13 +61,16 @@ static bool is_plain_disk(const struct guest *guest, const struct host_volume *v
 
 bool guest_is_disconnected(const struct guest *guest, const char *mirror)
 {
+	bool is_up = false;
+
 	for (int i = 0; i < guest->count; i++) {
 		const struct drbd *state = drbd_host_state(&guest->facts[i], mirror);
 
-		if (state && drbd_good_peer(state))
-			return false;
+		if (state && !drbd_good_peer(state))
+			return true;
+		is_up |= state != NULL;
 	}
-	return true;
+	return !is_up;
 }
 
 bool guest_keeps_volume(

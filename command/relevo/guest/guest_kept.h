@@ -15,7 +15,7 @@
 bool guest_keeps_volume(
 	const struct guest *guest, bool keep_disks, int host, const struct host_volume *volume);
 
-/* True if no replica is up with a good peer. Nothing then shows which one has the newer data. */
+/* True if no replica is up, or one lacks a good peer. Either may then have the only good data. */
 bool guest_is_disconnected(const struct guest *guest, const char *mirror);
 
 #endif
