@@ -321,12 +321,14 @@ static void plan_forgetting(const struct service *service, struct plan *plan)
 
 	for (int i = 0; i < service->hosts.count; i++) {
 		const struct service_host *host = &service->host[i];
-		struct commands run =
-			cleanup_failures(service->cluster->cib, words_split(id), host->name);
 
-		shell_append(&run, cleanup_retry(id, host->name, "start"));
-		if (!host->text || !runs_balancer(service, host->name))
-			plan_add_commands(plan, plan->self, run);
+		/* A running balancer keeps its history, or it would look stopped for a moment. */
+		if (!runs_balancer(service, host->name))
+			plan_add_step(plan, plan->self,
+				"crm_resource --quiet --cleanup --resource %s --node %s", id,
+				host->name);
+		else if (!host->text)
+			plan_add_commands(plan, plan->self, cleanup_retry(id, host->name, "start"));
 	}
 }
 

@@ -15,7 +15,6 @@
 #include "guest/protection/protection.h"
 #include "remote/cib_remove.h"
 #include "remote/cib_steps.h"
-#include "remote/cleanup_steps.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
 
@@ -398,8 +397,9 @@ enum exit_code service_plan_deletion(
 		entries_set(
 			entries_in(draft), resource, "meta_attributes", "target-role", "Stopped");
 		shell_add(&check, "relevo_check_stopped %s", xml_get(resource, "id"));
+		shell_add(&check, "crm_resource --quiet --cleanup --resource %s",
+			xml_get(resource, "id"));
 	}
-	shell_append(&check, cleanup_failures(service->cluster->cib, &ids, NULL));
 	plan_commit_draft(plan, draft, NULL);
 	plan_add_commands(plan, plan->self, check)->title =
 		arena_printf("stopping %s", words_join(&ids, ", "));
