@@ -33,9 +33,12 @@ const char *private_attributes_query(
 const char *private_attributes_find(
 	const char *text, const char *prefix, const char *id, const char *node)
 {
-	const char *start = arena_printf("name=\"%s%s\" host=\"%s\" value=\"", prefix, id, node);
-	const char *found = text ? strstr(text, start) : NULL;
+	const char *start, *found;
 
+	if (!text)
+		return NULL;
+	start = arena_printf("name=\"%s%s\" host=\"%s\" value=\"", prefix, id, node);
+	found = strstr(text, start);
 	return found ? found + strlen(start) : NULL;
 }
 
