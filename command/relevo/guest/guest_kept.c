@@ -86,9 +86,8 @@ bool guest_keeps_volume(
 	if (guest_has_tag(guest, volume, GUEST_TAG_KEPT) || is_plain_disk(guest, volume) ||
 		guest_find_group_sharer(guest, facts, volume->group))
 		return true;
-	if (is_given_up(guest, volume))
-		return !replica || (volume_same(replica->backing, volume->path) &&
-					   guest_is_disconnected(guest, replica->mirror));
+	if (is_given_up(guest, volume)) /* with its metadata, which tells the newer replica */
+		return !replica || guest_is_disconnected(guest, replica->mirror);
 	return !replica ||
 	       (volume_same(replica->backing, volume->path) && is_chosen(guest, replica));
 }
