@@ -390,8 +390,8 @@ static struct commands remove_file(
 			service_additions_are_empty(&host->file.additions)))
 		return shell_command("%p relevo_remove_marked %s %s", guard, service->path,
 			arena_printf("# relevo service %s ", service->name));
-	service_note(
-		service, "your lines are kept on %s in %s.replaced", host->name, service->path);
+	service_note(service, "your lines are kept on %s in %s.replaced%s", host->name,
+		service->path, guard->count ? ", unless the file itself stays" : "");
 	return shell_command(
 		"%p relevo_rename_if_present %s %s.replaced", guard, service->path, service->path);
 }
