@@ -60,6 +60,18 @@ type_block() { # PAGE-NUMBER [WHAT sed CHANGES]
 	done
 }
 
+@test "README: the call of an agent prints the result that is shown, and 0 with the address" {
+	local call
+	python3 -B "$TESTS/support/pages.py" blocks console .
+	call=$(sed -n 's/^# //p' README-1)
+	run -0 bash -c "$call"
+	[ "$output" = "$(grep -v '^# ' README-1)" ] || fail "$output"
+	ip address add 192.0.2.77/24 dev eth0
+	run bash -c "$call"
+	ip address delete 192.0.2.77/24 dev eth0
+	[ "$output" = 0 ] || fail "$output"
+}
+
 @test "balancer: a reload takes the changed configuration" {
 	answer() { # WORD
 		printf '%s\n' defaults 'mode http' 'timeout client 5s' 'frontend web' 'bind 127.0.0.1:8080' \
