@@ -73,15 +73,18 @@ is_degraded() {
 }
 
 @test "relevo recover attaches a disk that DRBD has detached, and the VM keeps running" {
-	local host pid
+	local host pid faults
 	lab run a relevo start web --timeout=60s </dev/null
 	host=$(on a 'crm_resource --quiet --locate --resource web')
 	pid=$(on "$host" 'cat /run/libvirt/qemu/web.pid')
-	on "$([ "$host" = a ] && echo b || echo a)" 'drbdadm detach web'
-	until_true 90 is_degraded '[ "]bad-disk'
-	relevo_on a recover web
-	until_true 90 is_in_sync
-	until_true 90 eval '! is_degraded 1'
+	# Without a connection too, /proc/drbd shows the replica as Unconfigured.
+	for faults in 'drbdadm detach web' 'drbdadm detach web; drbdadm disconnect web'; do
+		on "$([ "$host" = a ] && echo b || echo a)" "$faults"
+		until_true 90 is_degraded '[ "]bad-disk'
+		relevo_on a recover web
+		until_true 90 is_in_sync
+		until_true 90 eval '! is_degraded 1'
+	done
 	run -2 relevo_on a recover web
 	[ "$(on "$host" 'cat /run/libvirt/qemu/web.pid')" = "$pid" ]
 }

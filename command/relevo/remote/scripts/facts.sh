@@ -87,7 +87,9 @@ relevo_host_facts() (
 	states=
 	[ ! -e /proc/drbd ] || states=$(cat /proc/drbd 2>/dev/null) || :
 	[ -z "$states" ] || printf '%s\n' "$states"
+	# /proc/drbd calls a device Unconfigured that is up, but has neither a disk nor a connection.
 	case $states in
+	'version: 8'*cs:Unconfigured*) drbdsetup events2 --now 2>/dev/null || : ;;
 	'version: 8'*) ;;
 	*) drbdsetup events2 --now --statistics 2>/dev/null || : ;;
 	esac

@@ -134,7 +134,7 @@ relevo_replica_connect() (
 relevo_replica_attach() (
 	minors=$(drbdadm sh-minor "$1")
 	for minor in $minors; do
-		drbdadm dstate "minor-$minor" | grep -q ^Diskless || continue
+		drbdadm dstate "minor-$minor" | grep -Eq '^(Diskless|Unconfigured)' || continue
 		output=$(drbdadm attach "minor-$minor" 2>&1 </dev/null) ||
 			relevo_fail "cannot attach $1: $(printf '%s\n' "$output" | head -n 1) (for a new disk, run relevo join $2 on the other host)"
 	done
