@@ -17,7 +17,8 @@ from shared_lab import LAB, SharedLab
 from suites import ROOT, Suite
 
 # The suites that take about a minute or more, or mostly wait. They start first, in this order.
-LONGEST = ("balancer", "relevo-hosts", "relevo-join", "network-short", "domain", "add-input", "relevo-restore", "relevo", "fence-pill",
+LONGEST = ("partial-failures", "host-health", "hazards", "pool-guests", "protection", "join-pool", "history", "replica-ring",
+           "balancer", "relevo-hosts", "relevo-join", "network-short", "domain", "add-input", "relevo-restore", "relevo", "fence-pill",
            "domain-service", "domain-states", "vip", "relevo-add", "migrate", "ringd", "guest-safety", "relevo-doctor",
            "fence-domain", "vip-wire", "fence-ipmi", "import-input", "relevo-backup", "domain-xen-smoke", "examples",
            "fence-peer", "verify-repair", "domain-firmware", "waits", "runner-results", "mirror-tools",
