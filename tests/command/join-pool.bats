@@ -312,6 +312,35 @@ copied_vm() { # NAME DIRECTORY
 	grep "'old' will be kept off 'h2' even without your ban.*current definition" said
 }
 
+@test "join waits for a live migration, but not for one that has ended or whose host is lost" {
+	migration() { # NODE-STATE OPERATION OP-STATUS
+		cp idle.xml cib.xml
+		cibadmin --modify --allow-create --scope status --xml-text "<node_state id='2' $1><lrm id='2'><lrm_resources>
+			<lrm_resource id='web' class='ocf' provider='relevo' type='domain'>
+			<lrm_rsc_op id='web_migrate_to_0' operation='migrate_to' call-id='8' rc-code='0' op-status='0' interval='0'/>
+			<lrm_rsc_op id='web_last_0' operation='$2' op-status='$3' interval='0'/></lrm_resource></lrm_resources></lrm></node_state>"
+		sh -ec "$(sed -n '/^relevo_[a-z_]*() ($/,/^)$/p' plan); relevo_await_migrations"
+	}
+	vm web "$PWD/shared/web"
+	cluster 2
+	cp cib.xml idle.xml
+	plan join h3
+	run -0 sed -n '/^relevo_[a-z_]*() ($/,/^)$/d; s/^relevo_await_migrations.*/wait/p; s/^corosync-cfgtool -R.*/reload/p' plan
+	is "${lines[*]}" "wait wait reload wait"
+	stand_in crm_resource '[ "$1" != --wait ] || exit 124'
+	for operation in migrate_to migrate_from stop; do run -1 migration '' $operation -1; done
+	run -1 migration "in_ccm='1700000000' crmd='1700000000'" migrate_to -1
+	migration '' stop 0
+	for lost in "in_ccm='false'" "in_ccm='0'" "crmd='offline'" "crmd='0'"; do migration "$lost" migrate_to -1; done
+	cp idle.xml cib.xml
+	cibadmin --modify --allow-create --scope status --xml-text "<node_state id='1'><lrm id='1'><lrm_resources>
+		<lrm_resource id='web'><lrm_rsc_op id='web_pending' operation='migrate_to' operation_key='web_migrate_to_0'
+		call-id='-1' rc-code='193' op-status='-1' interval='0' transition-key='1:1:0:x' transition-magic='-1:193;1:1:0:x'
+		last-rc-change='$((EPOCHSECONDS + 60))' migrate_source='h1' migrate_target='h2'/></lrm_resource></lrm_resources></lrm></node_state>"
+	run -1 on h1 'relevo join h3 --yes'
+	[[ $output == *"waiting for a live migration"*"could restart a migrating VM"* ]] || fail "$output"
+}
+
 @test "join does nothing while a VM is being changed, or if it was changed after the plan was made" {
 	vm web "$PWD/shared/web"
 	cluster 2

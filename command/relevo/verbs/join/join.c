@@ -515,6 +515,7 @@ static enum exit_code make_plan(struct join *join)
 	join_plan_holds(join);
 	if (join->needs_confirmation)
 		plan_confirm_fencing(join);
+	join_plan_await_migrations(join);
 	if (join->changes_network &&
 		!join->is_new_cluster) /* other keys may not suit the timeouts */
 		plan_add_step(&join->plan, join->self, "relevo_check_corosync_conf")->input =
@@ -530,6 +531,7 @@ static enum exit_code make_plan(struct join *join)
 		plan_add_step(
 			&join->plan, join_names(join, JOIN_SITES), "relevo_find_inactive_replica")
 			->shows_output = true;
+	join_plan_await_migrations(join); /* the steps so far may have taken minutes */
 	join_plan_watchdog_before(join);
 	join_plan_corosync(join);
 	join_plan_fencing(join);

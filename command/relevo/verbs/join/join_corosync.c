@@ -19,6 +19,7 @@
 #include "remote/ssh.h"
 #include "verbs/join/join_context.h"
 #include "verbs/join/join_fence.h"
+#include "verbs/join/join_hold.h"
 #include "verbs/join/join_network.h"
 #include "verbs/join/join_nodes.h"
 #include "verbs/join/join_qnetd.h"
@@ -396,6 +397,8 @@ void join_plan_corosync(struct join *join)
 		plan_add_step(plan, join_names(join, JOIN_SBD), "relevo_check_sbd");
 	if (may_lose_quorum || (join->is_resumed && !in_maintenance))
 		plan_quorum_policy(join, false);
+	if (*new_nodes) /* a VM may be moving to a node that has returned */
+		join_plan_await_migrations(join);
 	plan_cluster_options(join);
 	join_plan_network(join);
 	join_plan_nodes(join);

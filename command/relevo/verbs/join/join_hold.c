@@ -46,3 +46,10 @@ void join_plan_holds(struct join *join)
 		if (join->survey->node[i].answers)
 			check_node(join, &join->survey->node[i]);
 }
+
+void join_plan_await_migrations(struct join *join)
+{
+	if (!join->is_new_cluster)
+		plan_add_step(&join->plan, join->self, "relevo_await_migrations")->shows_output =
+			true;
+}
