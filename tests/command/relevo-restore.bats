@@ -544,6 +544,17 @@ disk_xml() { # TARGET PATH [ELEMENTS]
 	relevo restore "$backup" --replace hda="$disk"
 }
 
+@test "a disk without a serial number is not the one that relevo change had added at its path" {
+	change_backup "</disk>" "<serial>relevo-0123456789ab</serial></disk>"
+	present guest "$UUID" hda="$disk"
+	offline_cluster
+	clustered guest
+	echo 'never backed up' >"$disk"
+	refused "hda=" "$backup" --replace
+	[ "$(cat "$disk")" = 'never backed up' ]
+	relevo restore "$backup" --replace hda="$disk"
+}
+
 @test "neither the device of another VM's DRBD resource nor a backing disk is written" {
 	offline_cluster
 	cat >/etc/drbd.d/db.res <<-END

@@ -92,6 +92,11 @@ static bool has_layer(const struct storage_use *disk, const char *path)
 	return false;
 }
 
+static bool has_our_serial(const struct storage_use *disk)
+{
+	return strncmp(disk->serial, GUEST_SERIAL_PREFIX, strlen(GUEST_SERIAL_PREFIX)) == 0;
+}
+
 /* 1 if the WWN or else the serial number is the same, -1 if it differs, and 0 if it is unknown. */
 static int compare_serials(const struct storage_use *old, const struct storage_use *present)
 {
@@ -99,10 +104,8 @@ static int compare_serials(const struct storage_use *old, const struct storage_u
 		return strcasecmp(old->wwn, present->wwn) == 0 ? 1 : -1;
 	if (*old->serial && *present->serial)
 		return strcmp(old->serial, present->serial) == 0 ? 1 : -1;
-	/* relevo change gives one to each new disk, which may get the path of a removed disk. */
-	if (strncmp(present->serial, GUEST_SERIAL_PREFIX, strlen(GUEST_SERIAL_PREFIX)) == 0)
-		return -1;
-	return 0;
+	/* A disk has relevo's serial number for its whole life, but its path may be used again. */
+	return has_our_serial(old) || has_our_serial(present) ? -1 : 0;
 }
 
 /*
