@@ -215,6 +215,47 @@ add_unlinked() { # RESOURCE
 	[ "$(<accepted)" = 'a --accept r0' ]
 }
 
+allow() { # RESOURCE HOST...
+	local host
+	CONSTRAINTS+="<rsc_location id='$1.allowed-hosts' rsc='$1'><rule id='$1.allowed-hosts-rule' score='-INFINITY' boolean-op='and'>"
+	for host in "${@:2}"; do
+		CONSTRAINTS+="<expression id='$1.allows.$host' attribute='#uname' operation='ne' value='$host'/>"
+	done
+	CONSTRAINTS+='</rule></rsc_location>'
+}
+
+@test "the target of a replica move gets the VM of a failed source only if all its replicas are complete" {
+	local resource state
+	for resource in r0 r1; do
+		add_drbd $resource StandAlone
+		degrade a $resource peer-lost:peer
+		allow $resource-clone b a
+	done
+	add_vm web 'r0 r1'
+	allow web b
+	HISTORY['b']='' HISTORY['c']=''
+	write_cib
+	switch_off b
+	record_handler_calls
+	run -2 relevo recover --without=b --yes # without a move, the list is the administrator's choice
+	CIB_file=cib.xml crm_attribute --name relevo-unfinished-vm.web.replica --update 1
+	crm_resource --resource web --ban --node a
+	run -2 relevo recover --without=b --yes
+	crm_resource --resource web --clear --node a
+	run -2 relevo recover --without=c --yes
+	run -1 relevo status
+	output_has 'the move of its replica to a has not finished' $'log in to a and run:\n    relevo recover --without=b'
+	for state in Inconsistent Outdated; do
+		echo $state >r1/a.0.state
+		run -1 relevo recover --without=b --yes
+		run -1 grep web.allows.a cib.xml
+	done
+	echo UpToDate >r1/a.0.state
+	relevo recover --without=b --yes
+	[ "$(grep -o 'web.allows.[a-c]' cib.xml | xargs)" = 'web.allows.b web.allows.a' ]
+	grep relevo-unfinished-vm.web.replica cib.xml
+}
+
 @test "a VM waits for the link if each host has the only current replica of one disk" {
 	add_drbd r0 StandAlone
 	add_drbd r1 StandAlone

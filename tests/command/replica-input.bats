@@ -107,6 +107,18 @@ m0.allows.kvm-03*'relevo_replica_await_resync r0'*'check_in_sync r0'*web.allows.
 	lacks "$(cat plan)" create-md
 	run_steps '^cibadmin'
 	[ "$(allowed web), $(allowed m0)" = 'kvm-01 kvm-03, kvm-01 kvm-03' ]
+
+	# relevo recover --without leaves the same lists. With the VM on the target, the move deletes only the old replica.
+	CIB_file=$WORK/cib.xml crm_attribute --name relevo-unfinished-vm.web.replica --update '1 time=1 host=kvm-01 directory=/ subject=web word=change note=replica-host:kvm-02'
+	crm_simulate --xml-file cib.xml --op-inject web_stop_0@kvm-01=0 --op-inject web_start_0@kvm-03=0 --save-input moved.xml >/dev/null
+	mv moved.xml cib.xml
+	sed -i "s/|||/|$TAG||/" volumes-kvm-02
+	drbd_state UpToDate UpToDate
+	sed -i 's/!= kvm-03/!= kvm-02/' bin/drbdsetup
+	sed -i s/kvm-01/kvm-03/ bin/virsh
+	plan "${MOVE[@]}"
+	lacks "$(cat plan)" create-md
+	[ "$(awk '/^# on / { hosts = $0 } /^relevo_remove_tagged_volumes / { print hosts }' plan)" = '# on kvm-02' ]
 }
 
 @test "the old host takes along the ban from a change that it has missed" {

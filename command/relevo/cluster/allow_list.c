@@ -60,6 +60,13 @@ static bool is_forbidden_without_list(const xmlNode *vm, const char *host)
 	return is_forbidden;
 }
 
+/* In an opt-in cluster, the score that allows the host comes with its entry. */
+bool allow_list_is_only_ban(const xmlNode *vm, const char *host)
+{
+	return constraints_forbid(vm, host) && (cib_is_opt_in(xmlDocGetRootElement(vm->doc)) ||
+						       !is_forbidden_without_list(vm, host));
+}
+
 bool allow_list_lacks(const xmlNode *vm, const xmlNode *node)
 {
 	const xmlNode *cib = xmlDocGetRootElement(vm->doc), *list = allow_list_find(vm);
@@ -75,7 +82,5 @@ bool allow_list_lacks(const xmlNode *vm, const xmlNode *node)
 			return false;
 		is_in_zone = is_in_zone || (listed && cib_is_in_zone(listed, cib_zone(node)));
 	}
-	/* In an opt-in cluster, the score that allows the host comes with its entry. */
-	return is_in_zone && constraints_forbid(vm, host) &&
-	       (cib_is_opt_in(cib) || !is_forbidden_without_list(vm, host));
+	return is_in_zone && allow_list_is_only_ban(vm, host);
 }

@@ -26,6 +26,9 @@ bool allow_list_is_local(const xmlNode *location);
  */
 const char *allow_list_local_host(const xmlNode *resource);
 
+/* For a VM that has an allow list: true if that list, and nothing else, keeps it off the host. */
+bool allow_list_is_only_ban(const xmlNode *vm, const char *host);
+
 /*
  * True if `node` is a VM host of the VM's zone, and only its absence from the VM's pool list keeps
  * the VM off it. relevo join adds it.

@@ -3,10 +3,14 @@
 #include "report/cold_start.h"
 
 #include "cli/common.h"
+#include "cluster/allow_list.h"
 #include "cluster/cluster_state.h"
 #include "cluster/constraints.h"
 #include "cluster/history.h"
 #include "cluster/replica_state.h"
+#include "guest/drbd/drbd_edit.h"
+#include "guest/host_list.h"
+#include "remote/operation.h"
 #include "report/down_reason.h"
 
 const char *cluster_shutdown_reboots(const struct cluster_state *cluster)
@@ -123,6 +127,35 @@ struct replica_wait service_replica_wait(
 	return worst;
 }
 
+/* The clones allow the target only once it has the VM's files and new, Inconsistent metadata. */
+int service_lost_move_source(
+	const struct cluster_state *cluster, const struct cluster_service *service, int target)
+{
+	const xmlNode *vm = service->resource, *list = host_list_find(vm);
+	xmlNode *entry = xml_child(xml_child(list, "rule"), "expression");
+	int source = cluster_node_number(cluster, xml_get(entry, "value"));
+
+	if (target < 0 || source < 0 || !service->mirrors || xml_next(entry, "expression") ||
+		node_set_has(cluster_members(cluster), source) ||
+		!operation_new(vm->doc, "vm", xml_get(vm, "id"), DRBD_MOVE_TOPIC)->is_resumed)
+		return -1;
+	for (int i = 0; i < service->mirrors; i++)
+		if (!host_list_entry(host_list_find(cluster->mirror[service->mirror[i]].primitive),
+			    cluster->node[target].name))
+			return -1;
+	return allow_list_is_only_ban(vm, cluster->node[target].name) ? source : -1;
+}
+
+node_set service_ready_hosts(
+	const struct cluster_state *cluster, const struct cluster_service *service)
+{
+	node_set ready = cluster_members(cluster);
+
+	for (int i = 0; i < service->mirrors; i++)
+		ready = node_set_and(ready, read_replicas(cluster, service->mirror[i]).usable);
+	return ready;
+}
+
 bool service_has_scattered_data(
 	const struct cluster_state *cluster, const struct cluster_service *service)
 {
@@ -159,13 +192,12 @@ const char *replica_wait_advice(
 bool service_needs_cleanup(
 	const struct cluster_state *cluster, const struct cluster_service *service)
 {
-	node_set ready = cluster_members(cluster);
+	node_set ready;
 
 	if (!cluster->quorate || !service->mirrors || !service->wanted || service->away ||
 		service->drbd >= 0 || node_set_any(service->on))
 		return false;
-	for (int i = 0; i < service->mirrors; i++)
-		ready = node_set_and(ready, read_replicas(cluster, service->mirror[i]).usable);
+	ready = service_ready_hosts(cluster, service);
 	for (int i = 0; i < cluster->nodes; i++)
 		if (node_set_has(ready, i) &&
 			service_find_failure(cluster, service, cluster->node[i].name, "start"))

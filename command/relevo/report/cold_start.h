@@ -38,6 +38,17 @@ struct replica_wait {
 struct replica_wait service_replica_wait(
 	const struct cluster_state *cluster, const struct cluster_service *service);
 
+/*
+ * The absent node to which an unfinished move of a replica to `target` restricts a VM, or -1.
+ * The replicas on `target` may be incomplete.
+ */
+int service_lost_move_source(
+	const struct cluster_state *cluster, const struct cluster_service *service, int target);
+
+/* The members on which all replicas of the service are usable. */
+node_set service_ready_hosts(
+	const struct cluster_state *cluster, const struct cluster_service *service);
+
 /* True for a stopped service whose disks each have a current replica, but not all on one host. */
 bool service_has_scattered_data(
 	const struct cluster_state *cluster, const struct cluster_service *service);

@@ -174,6 +174,21 @@ static void report_scattered_data(struct finder *finder, const char *service)
 
 static void report_not_running(struct finder *finder, const struct cluster_service *service)
 {
+	const struct cluster_state *cluster = &finder->query->cluster;
+	struct replica_wait wait = { .holder = node_set_first(
+					     service_ready_hosts(cluster, service)) };
+
+	wait.awaited = service_lost_move_source(cluster, service, wait.holder);
+	if (wait.awaited >= 0) {
+		const char *source = cluster->node[wait.awaited].name;
+
+		set_advice(finder, replica_wait_advice(cluster, &wait), "relevo", "recover",
+			arena_printf("--without=%s", source), NULL);
+		report_problem(finder, PROBLEM_NOT_RUNNING, about_resource(service->name),
+			"does not run: it waits for %s, because the move of its replica to %s has not finished",
+			source, cluster->node[wait.holder].name);
+		return;
+	}
 	if (find_unplaced_service(finder, service))
 		return;
 	report_problem(finder, PROBLEM_NOT_RUNNING, about_resource(service->name), "%s%s",

@@ -14,6 +14,8 @@
 #include "cluster/quorum_settings.h"
 #include "cluster/replica_state.h"
 #include "cluster/votes.h"
+#include "guest/cib_entries.h"
+#include "remote/cib_edits.h"
 #include "remote/cleanup_steps.h"
 #include "remote/plan.h"
 #include "remote/plan_cluster.h"
@@ -27,7 +29,7 @@
 struct takeover {
 	const struct cluster_state *cluster;
 	const char *peer;
-	int self;
+	int self, peer_node;
 	bool is_peer_member;
 	struct plan plan;
 	struct words services;
@@ -51,6 +53,13 @@ static struct replica_state read_local_replicas(
 	return any;
 }
 
+/* True for a VM whose replica was being moved to this host when the peer failed. */
+static bool is_moving_here(const struct takeover *takeover, const struct cluster_service *service)
+{
+	return service_lost_move_source(takeover->cluster, service, takeover->self) ==
+	       takeover->peer_node;
+}
+
 /* True for a service that should run but cannot, and whose replicas are on both hosts. */
 static bool needs_replicas(const struct takeover *takeover, const struct cluster_service *service)
 {
@@ -58,7 +67,8 @@ static bool needs_replicas(const struct takeover *takeover, const struct cluster
 	struct replica_state local = read_local_replicas(takeover, service);
 
 	if (!service->mirrors || service->is_below || !service->wanted || service->away ||
-		constraints_forbid(service->resource, takeover->plan.self) ||
+		(constraints_forbid(service->resource, takeover->plan.self) &&
+			!is_moving_here(takeover, service)) ||
 		constraints_forbid(cluster->mirror[service->mirror[0]].primitive, takeover->peer))
 		return false;
 	if (takeover->is_peer_member) {
@@ -151,6 +161,14 @@ static bool plan_service(struct takeover *takeover, const struct cluster_service
 	step = plan_add_step(
 		plan, plan->self, "relevo_replicas_accept %s %p", service->name, &resources);
 	step->title = arena_printf("accepting the replicas of %s", service->name);
+	/* In the same step, which has ended before this unless all replicas here are complete. */
+	if (is_moving_here(takeover, service)) {
+		struct cib_entries entries = entries_begin(takeover->cluster->cib);
+
+		entries_restrict(
+			&entries, xml_get(service->resource, "id"), plan->self, HOST_LIST_FIXED);
+		shell_append(&step->run, edit_merge_section(entries.constraints));
+	}
 	shell_append(&step->run, cleanup_service(takeover->cluster, service, plan->self));
 	words_add(&takeover->services, service->name);
 	return true;
@@ -212,6 +230,7 @@ enum exit_code recover_alone(
 	if (node < 0 || check_cluster(query, takeover.self, node) != EXIT_OK)
 		return EXIT_REFUSED;
 	plan->confirm = takeover.peer = missing = cluster->node[node].name;
+	takeover.peer_node = node;
 	takeover.is_peer_member = node_set_has(cluster_members(cluster), node);
 	if (takeover.is_peer_member) {
 		plan->hosts = arena_printf("%s %s", self, missing);
