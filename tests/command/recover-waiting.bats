@@ -46,6 +46,21 @@ add_unlinked() { # RESOURCE
 	output_has 'relevo_replicas_accept web'
 }
 
+@test "a replica in a split brain is accepted and connected if its peer is off" {
+	add_drbd r0 StandAlone
+	degrade a r0 split-brain
+	add_vm web r0
+	record_handler_calls
+	write_cib
+	switch_off b
+	stand_in stonith_admin :
+	touch r0/connects
+	run -1 relevo status
+	output_has 'relevo recover --without=b'
+	relevo recover --without=b --yes
+	[ "$(<accepted) $(<r0/cstate)" = 'a --accept r0 Connected' ]
+}
+
 @test "a member that is primary, has its own writes or does not answer keeps the VM waiting" {
 	add_unlinked r0
 	add_unlinked r1

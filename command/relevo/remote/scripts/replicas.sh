@@ -196,6 +196,7 @@ relevo_replicas_accept() (
 		rm -f "$lock"
 	done
 	for resource; do
+		relevo_replica_connect "$resource" # the agents see a split brain for as long as it is StandAlone
 		/usr/lib/drbd/mirror-fence-peer --accept "$resource"
 	done
 )
