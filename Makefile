@@ -393,7 +393,7 @@ soak: $(deps_of_only)
 	@tests/lab/uml
 	@tests/soak/soak $(if $(ONLY),--only $(ONLY)) $(if $(RUNS),--runs $(RUNS)) \
 		$(if $(MINUTES),--minutes $(MINUTES)) $(if $(SEED),--seed $(SEED)) \
-		$(if $(FIRST),--first $(FIRST)) $(if $(call is_set,BUSY),--busy)
+		$(if $(FIRST),--first $(FIRST)) $(if $(REPLAY),--replay '$(REPLAY)') $(if $(call is_set,BUSY),--busy)
 
 # A release's sources, and packages made of them.
 dist:
