@@ -104,8 +104,10 @@ class Model:
         if verb == "add" and not vm.must_exist:
             self._replace(name, [{"vda": {}}], code)
             vm.snapshots = []
+        elif verb == "remove" and code == DONE:
+            self.vms[name] = Vm()
         elif verb == "remove":
-            self.vms[name] = Vm() if code == DONE else Vm(vm.contents, vm.snapshots, False, vm.unchecked, False, vm.damage)
+            vm.must_exist = False
         elif verb == "snapshot" and "--delete" in words:
             vm.snapshots = [] if code == DONE else vm.snapshots
         elif verb == "snapshot":

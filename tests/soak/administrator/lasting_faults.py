@@ -39,9 +39,10 @@ class Faults:
 
     def fill_block(self, host: str, vm: str, value: int) -> bool:
         """Below DRBD."""
+        block = FIRST_BYTE // BLOCK_BYTES + DAMAGED_BLOCK
         return not self.site.run(host, (
             f"test -b /dev/vg/{vm} && head -c {BLOCK_BYTES} /dev/zero | tr '\\0' '\\{value:o}' | dd of=/dev/vg/{vm} "
-            f"bs={BLOCK_BYTES} seek={FIRST_BYTE // BLOCK_BYTES + DAMAGED_BLOCK} iflag=fullblock oflag=direct,sync")).code
+            f"bs={BLOCK_BYTES} seek={block} iflag=fullblock oflag=direct,sync")).code
 
     def _cut_all_but(self, lost: str) -> None:
         """All VM hosts lose power at once, and one does not return."""

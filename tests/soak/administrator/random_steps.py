@@ -107,7 +107,8 @@ class Dice:
         return f"{host}: {interruption}relevo {words} --yes"
 
     def _add_words(self, name: str, storage: str) -> str:
-        source = self.random.choice((f"--import={TEMPLATE}", f"--image={IMAGE} --memory=64M --vcpus=1 --system=linux2016"))
+        source = self.random.choice((f"--import={TEMPLATE}",
+                                     f"--image={IMAGE} --memory=64M --vcpus=1 --system=linux2016"))
         return f"add {name} {source} {storage}"
 
     def _add(self) -> str | None:
@@ -138,7 +139,8 @@ class Dice:
 
     def _snapshot(self) -> str:
         vm = self._vm()
-        return f"snapshot {vm}" + (" --delete" if self.sequence.model.vm(vm).snapshots and self.random.random() < 0.6 else "")
+        deletes = self.sequence.model.vm(vm).snapshots and self.random.random() < 0.6
+        return f"snapshot {vm}" + (" --delete" if deletes else "")
 
     def _rollback(self) -> str | None:
         vm = self._vm()
@@ -181,7 +183,8 @@ class Dice:
         return f"serve www --address={self.site.network}.100/24 --to={self.site.network}.4:2049 --tcp"
 
     def _drain(self) -> str:
-        drained = [entry["name"] for entry in self.sequence.seen.status.get("relocations", ()) if entry["kind"] == "drain"]
+        relocations = self.sequence.seen.status.get("relocations", ())
+        drained = [entry["name"] for entry in relocations if entry["kind"] == "drain"]
         return f"drain {drained[0]} --end {LIMIT}" if drained else f"drain {self._host()} {LIMIT}"
 
     def _leave(self) -> str:
@@ -192,7 +195,8 @@ class Dice:
         return self.site.join_command(host, [host]).removeprefix("relevo ").removesuffix(" --yes")
 
     def _drill(self) -> str:
-        return "drill " + self.random.choice((f"move {self._vm()}", f"site {self._host()}", f"cut {self._host()} --really"))
+        host = self._host()
+        return "drill " + self.random.choice((f"move {self._vm()}", f"site {host}", f"cut {host} --really"))
 
     def _shutdown(self) -> str:
         return "shutdown --within=2m"

@@ -164,7 +164,8 @@ class Sequence:
             self.site.path_on(host, words[2]).mkdir(parents=True, exist_ok=True)
         result = self.site.run(host, command, COMMAND_S)
         self.note(f"{result.text}exit {result.code} at {time.strftime('%H:%M:%S')}")
-        if result.code in CRASHES or result.code == NO_ANSWER and host in self.site.running() and boots == self.site.boots:
+        hangs = result.code == NO_ANSWER and host in self.site.running() and boots == self.site.boots
+        if hangs or result.code in CRASHES:
             raise Violation("an answer", f"'{command}' has crashed or hangs")
         if words:
             self._apply(host, words, result.code)
