@@ -13,7 +13,7 @@ setup() {
 # What pacemaker, corosync, libvirt, systemd or this project's make call so, and the disk of an example.
 is_others() { # NAME
 	[[ " interval timeout role provider type priority critical influence vda vdb check disk net cpu firmware after replica pin hosts apart zone home iso cdrom live certificate port to tcp address dom0_mem mode bridge startupPolicy on_crash io cache rerror_policy discard vers OCF_CHECK_LEVEL OCF_TRACE_RA OCF_TRACE_FILE
-		OCF_EXIT_REASON_PREFIX SBD_DELAY_START CIB_file KeepConfiguration pcmk_delay_base pcmk_delay_max LAB KEEP ONLY PART CUTS ROUNDS RUNS MINUTES SEED FIRST REPLAY AGAIN FILTER BUSY DESTDIR PREFIX CFLAGS " == *[[:space:]]"$1"[[:space:]]* ]]
+		OCF_EXIT_REASON_PREFIX SBD_DELAY_START CIB_file KeepConfiguration Restart pcmk_delay_base pcmk_delay_max LAB KEEP ONLY PART CUTS ROUNDS RUNS MINUTES SEED FIRST REPLAY AGAIN FILTER BUSY DESTDIR PREFIX CFLAGS " == *[[:space:]]"$1"[[:space:]]* ]]
 }
 
 parameters() {
