@@ -149,8 +149,9 @@ FILE=/etc/relevo/www.cfg
 	echo '# mine' >>$FILE
 	rm kvm-02/www.cfg
 	plan serve www
-	# A cleanup would make a running balancer look stopped, and restart the addresses.
-	[ "$(grep -e --cleanup -e fail-count plan | xargs)" = 'attrd_updater --node kvm-02 --name fail-count-www-balancer#start_0 --delete' ]
+	# A cleanup of all operations would make a running balancer look stopped, and restart the addresses.
+	[ "$(grep -e --cleanup -e fail-count plan | xargs)" = \
+		'crm_resource --quiet --cleanup --resource www-balancer --node kvm-02 --operation start --interval 0' ]
 	relevo serve www --yes
 	set_offline kvm-02
 	relevo remove www --yes

@@ -322,13 +322,18 @@ static void plan_forgetting(const struct service *service, struct plan *plan)
 	for (int i = 0; i < service->hosts.count; i++) {
 		const struct service_host *host = &service->host[i];
 
-		/* A running balancer keeps its history, or it would look stopped for a moment. */
+		/*
+		 * A running balancer keeps its history, or it would look stopped for a moment. A
+		 * start without the file bans the host by its record, whatever the fail count is.
+		 */
 		if (!runs_balancer(service, host->name))
 			plan_add_step(plan, plan->self,
 				"crm_resource --quiet --cleanup --resource %s --node %s", id,
 				host->name);
 		else if (!host->text)
-			plan_add_commands(plan, plan->self, cleanup_retry(id, host->name, "start"));
+			plan_add_step(plan, plan->self,
+				"crm_resource --quiet --cleanup --resource %s --node %s --operation start --interval 0",
+				id, host->name);
 	}
 }
 
