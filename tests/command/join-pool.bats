@@ -330,6 +330,9 @@ copied_vm() { # NAME DIRECTORY
 	stand_in crm_resource '[ "$1" != --wait ] || exit 124'
 	for operation in migrate_to migrate_from stop; do run -1 migration '' $operation -1; done
 	run -1 migration "in_ccm='1700000000' crmd='1700000000'" migrate_to -1
+	# Pacemaker 2.1.5 does not wait for a migration that it no longer wants.
+	stand_in crm_resource '[ "$1" != --wait ] || exec mkdir waited'
+	run -1 migration '' migrate_to -1
 	migration '' stop 0
 	for lost in "in_ccm='false'" "in_ccm='0'" "crmd='offline'" "crmd='0'"; do migration "$lost" migrate_to -1; done
 	cp idle.xml cib.xml

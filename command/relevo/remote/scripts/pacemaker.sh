@@ -43,13 +43,19 @@ relevo_await_idle_if() (
 
 # Waits if a resource with the record of a migration has a pending action, which includes the stop on
 # the source. A lost node's actions never end, so they do not count. Pacemaker 2.1.7 writes 0 for such a node.
+# Before that version, --wait ignores a pending action that the scheduler no longer wants.
 relevo_await_migrations() (
 	node="/cib/status/node_state[not(@in_ccm='false' or @in_ccm='0' or @crmd='offline' or @crmd='0')]"
 	resource="lrm_resource[lrm_rsc_op[@operation='migrate_to' or @operation='migrate_from']]"
-	relevo_cib_has "$node/lrm/lrm_resources/$resource/lrm_rsc_op[@op-status=-1 and @interval=0]" || exit 0
+	pending="$node/lrm/lrm_resources/$resource/lrm_rsc_op[@op-status=-1 and @interval=0]"
+	relevo_cib_has "$pending" || exit 0
 	echo 'waiting for a live migration to end'
-	crm_resource --wait --timeout=600 >/dev/null ||
-		relevo_fail 'the cluster has not become idle, and a join could restart a migrating VM (repeat the command after the migration)'
+	end=$(($(date +%s) + 600))
+	while [ "$(date +%s)" -lt "$end" ] && crm_resource --wait --timeout=600 >/dev/null; do
+		relevo_cib_has "$pending" || exit 0
+		sleep 1
+	done
+	relevo_fail 'the cluster has not become idle, and a join could restart a migrating VM (repeat the command after the migration)'
 )
 
 # XPATH: see host_list_unchanged_xpath().
