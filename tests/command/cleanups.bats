@@ -180,6 +180,26 @@ cleaned() { # LINE...
 	gave_up
 }
 
+@test "recover attaches a volume that /proc/drbd omits beside a StandAlone volume" {
+	add_drbd r0 Connected 2
+	degrade b r0 bad-disk
+	add_vm web r0 a
+	write_cib
+	rm bin/drbdsetup
+	stand_in drbdsetup "cat $WORK/state.\$(uname -n)"
+	local version='version: 8.4.11 (api:1/proto:86-101)' counters='    ns:0 nr:0 dw:0 dr:0 ep:1 wo:f oos:0'
+	local primary='cs:WFConnection ro:Primary/Unknown ds:UpToDate/Outdated C r-----'
+	printf '%s\n' "$version" " 0: $primary" "$counters" " 1: $primary" "$counters" >state.a
+	printf '%s\n' "$version" ' 0: cs:Unconfigured' \
+		' 1: cs:StandAlone ro:Secondary/Unknown ds:Outdated/DUnknown   r-----' "$counters" \
+		'exists resource name:r0 role:Secondary suspended:no' \
+		'exists connection name:r0 peer-node-id:0 conn-name:peer connection:StandAlone role:Unknown' \
+		'exists device name:r0 volume:0 minor:0 disk:Diskless' \
+		'exists device name:r0 volume:1 minor:1 disk:Outdated' 'exists -' >state.b
+	run -0 relevo recover web --print
+	grep -E '^relevo_[a-z_]*attach[a-z_]* r0' <<<"$output" || fail "$output"
+}
+
 @test "recover connects StandAlone replicas, but a split brain needs a choice" {
 	add_drbd r0 StandAlone
 	touch r0/connects

@@ -114,6 +114,7 @@ static bool read_state(const struct host_facts *facts, const char *resource, str
 	const xmlNode *host = drbd_config_own_host(drbd_config_find(facts->drbd, resource), facts);
 	int minors[DRBD_VOLUMES], count = 0;
 	enum drbd_disk worst = DRBD_UPTODATE; /* of the volumes that do not fit */
+	struct drbd whole;
 
 	xml_each (volume, host, "volume") {
 		int minor = (int)strtol(xml_get(xml_child(volume, "device"), "minor"), NULL, 10);
@@ -126,6 +127,9 @@ static bool read_state(const struct host_facts *facts, const char *resource, str
 	}
 	if (drbd_parse_proc(facts->states, minors, count, ret) != 1)
 		return drbd_parse_events(facts->states, resource, ret) == 1;
+	/* /proc/drbd omits a volume that has neither a disk nor a connection. */
+	if (ret->volumes < count && drbd_parse_events(facts->states, resource, &whole) == 1)
+		*ret = whole;
 	if (worst < ret->disk)
 		ret->disk = worst;
 	return true;
