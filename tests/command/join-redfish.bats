@@ -175,6 +175,11 @@ running_with() { # AGENT NAME=VALUE...
 	[[ $output != *"key of its BMC"* ]] || fail "$output"
 	plan "${BMCS[@]}"
 	grep -qx 'crm_resource --quiet --cleanup --force --resource fence-a --node b --operation monitor --interval 60000ms' plan
+	# The pending start may still use the old settings.
+	STATE_OF_B=${STATE_OF_B/<\/lrm_resource>/"<lrm_rsc_op id='fence-a_last_0' operation='start' interval='0' call-id='-1'
+		transition-key='1:1:0:x' rc-code='193' op-status='-1' last-rc-change='1100'/></lrm_resource>"} running_with fence_bmc "pinned_key=$new"
+	plan "${BMCS[@]}"
+	grep -q -e '--cleanup --force --resource fence-a --node b' plan
 	PCMK_service=pacemaker-fenced "${monitor[@]}" --pinned-key "$new"
 	grep -qx -e --delete attribute
 }

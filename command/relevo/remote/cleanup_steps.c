@@ -62,14 +62,14 @@ static enum cleanup_method choose_method(const xmlNode *cib, const struct failur
 		is_active |= history_shows_active(other);
 		has_arrived |= history_has_departure(state, found->id, found->node);
 	}
-	/* The cluster is still recovering it, so the failure may yet ban it from the node. */
-	if (found->records && xml_is(last, "op-status", "-1") &&
-		!xml_is(last, "operation", "monitor"))
-		return CLEANUP_NOTHING;
 	/* Only a new monitor shows whether a fence device works again, and nothing depends on it.
 	 */
 	if (found->records && xml_is(cib_agent(primitive), "class", "stonith"))
 		return CLEANUP_PROBE;
+	/* The cluster is still recovering it, so the failure may yet ban it from the node. */
+	if (found->records && xml_is(last, "op-status", "-1") &&
+		!xml_is(last, "operation", "monitor"))
+		return CLEANUP_NOTHING;
 	if (!found->records || history_shows_active(last))
 		return CLEANUP_COUNTS;
 	/* The cluster is recovering the replica, and stops its VM first. */
