@@ -207,6 +207,15 @@ add_bridge() {
 	[ "$(values //vlan/tag/@id)" = "42 43" ]
 }
 
+@test "Secure Boot stays on if the definition asks for enrolled keys, whatever its template is called" {
+	MACHINE=q35 old_vm "" "<features><acpi/></features>"
+	sed -i "s|<os>|<os firmware='efi'>|; s|</os>|<firmware><feature enabled='yes' name='enrolled-keys'/><feature enabled='yes' name='secure-boot'/></firmware>\\
+		<loader readonly='yes' secure='yes' type='pflash'>/usr/share/edk2/x64/OVMF_CODE.secboot.4m.fd</loader>\\
+		<nvram template='/usr/share/edk2/x64/OVMF_VARS.4m.fd'/>&|" old.xml
+	import_old
+	has "$(definition)" 'enabled="yes" name="enrolled-keys"' 'enabled="yes" name="secure-boot"'
+}
+
 @test "a firmware file of one distribution is replaced, unless the VM has variables for it" {
 	MACHINE=q35 old_vm "" "<features><acpi/></features>"
 	sed -i "s|</os>|<loader readonly='yes' type='pflash'>/usr/share/OVMF/OVMF_CODE.fd</loader><nvram template='/usr/share/OVMF/OVMF_VARS.fd'/>&|" old.xml

@@ -215,6 +215,18 @@ static bool has_any_uefi(const xmlNode *domain)
 	       !xml_child(os, "loader");
 }
 
+/* The imported definition has lost these criteria by now. */
+static bool asks_for_keys(const char *source)
+{
+	const xmlNode *domain =
+		xmlDocGetRootElement(arena_own_xml(xml_read_bare(source, strlen(source))));
+
+	xml_each (feature, xml_child(xml_child(domain, "os"), "firmware"), "feature")
+		if (xml_is(feature, "name", "enrolled-keys"))
+			return xml_is(feature, "enabled", "yes");
+	return false;
+}
+
 /*
  * Without variables, nothing ties a VM to the firmware file of a distribution. The hosts may lack
  * that file, or lose it with their next release, as Debian 13 has dropped the 2 MB build of OVMF.
@@ -224,8 +236,8 @@ static void replace_old_loader(struct add *add, xmlNode *domain)
 	const xmlNode *os = xml_child(domain, "os"), *loader = xml_child(os, "loader");
 	const char *path = xml_text(loader),
 		   *template = xml_get(xml_child(os, "nvram"), "template");
-	bool has_keys =
-		strstr(template, ".ms.") || strstr(template, "secboot") || strstr(template, "-ms-");
+	bool has_keys = strstr(template, ".ms.") || strstr(template, "secboot") ||
+			strstr(template, "-ms-") || asks_for_keys(add->source_xml);
 
 	if (add->firmware[FIRMWARE_VARIABLES].name) {
 		if (guest_has_small_ovmf(domain))
@@ -238,8 +250,8 @@ static void replace_old_loader(struct add *add, xmlNode *domain)
 		strncmp(path, "/usr/share/", 11) != 0 || !strcasestr(path, "ovmf") ||
 		strncmp(path, "/usr/share/OVMF/OVMF_CODE_4M", 28) == 0)
 		return;
-	add_note(add, "libvirt chooses its UEFI firmware%s, in place of '%s'",
-		has_keys ? " with Secure Boot" : "", path);
+	add_note(add, "libvirt chooses its UEFI firmware %s Secure Boot, in place of '%s'",
+		has_keys ? "with" : "without", path);
 	guest_set_uefi(domain, has_keys);
 }
 
