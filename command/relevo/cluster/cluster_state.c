@@ -407,7 +407,8 @@ static enum node_state read_state(const struct node_status *node)
 {
 	if (node->unclean)
 		return NODE_LOST;
-	if (node->pending || node->shutting_down)
+	/* A node that has left may keep the attribute of its shutdown. */
+	if (node->pending || (node->shutting_down && node->online))
 		return NODE_JOINING;
 	if (!node->online)
 		return NODE_OFF;
@@ -419,6 +420,11 @@ static enum node_state read_state(const struct node_status *node)
 bool cluster_is_quorate(const xmlNode *cib)
 {
 	return xml_is(cib, "have-quorum", "1") || xml_is(cib, "have-quorum", "true");
+}
+
+bool cluster_ignores_quorum(const xmlNode *cib)
+{
+	return strcasecmp(cib_property(cib, "no-quorum-policy"), "ignore") == 0;
 }
 
 static void add_site(struct cluster_state *cluster, const char *site)

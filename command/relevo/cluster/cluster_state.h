@@ -101,6 +101,7 @@ const char *cluster_primitive_host(const struct cluster_state *cluster, const ch
 bool cluster_primitive_stays_stopped(const struct cluster_state *cluster, const char *primitive);
 
 bool cluster_is_quorate(const xmlNode *cib);
+bool cluster_ignores_quorum(const xmlNode *cib);
 
 /* How many connections of an address are open on a node that it has left by a planned move. */
 long service_open_connections(

@@ -95,6 +95,9 @@ static struct graph *graph_read(const xmlNode *graph, const xmlNode *cib)
 
 static void reduce_element(xmlNode *element)
 {
+	/* The scheduler calls unfencing "stonith" too. */
+	if (xml_is(xml_child(element, "attributes"), "CRM_meta_stonith_action", "on"))
+		xml_set(element, "operation", "unfence");
 	for (xmlAttr *attribute = element->properties, *next; attribute; attribute = next) {
 		const char *name = (const char *)attribute->name;
 		bool is_action = xml_named(element->parent, "action_set");

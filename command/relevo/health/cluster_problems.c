@@ -16,7 +16,9 @@ void find_cluster_problems(struct finder *finder)
 
 	if (!cluster->quorate) {
 		set_advice(finder,
-			"The unreachable nodes may be running all services: check them first. This partition starts nothing until it has quorum again. This lists the members.",
+			cluster_ignores_quorum(cluster->cib)
+				? "The unreachable nodes may be running all services: check them first. With no-quorum-policy=ignore, this partition starts services too. This lists the members."
+				: "The unreachable nodes may be running all services: check them first. This partition starts nothing until it has quorum again. This lists the members.",
 			"corosync-quorumtool", "-s", NULL);
 		report_problem(
 			finder, PROBLEM_NO_QUORUM, about_cluster(), "this partition has no quorum");

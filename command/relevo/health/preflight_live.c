@@ -95,8 +95,7 @@ static void check_votes(const struct votes *votes, const xmlDoc *document,
 		else if (votes_lacks_device(votes, id))
 			without_vote = xml_get(node, "uname");
 	}
-	if (votes_suffice(votes, lost, count) ||
-		strcasecmp(cib_property(cib, "no-quorum-policy"), "ignore") == 0)
+	if (votes_suffice(votes, lost, count) || cluster_ignores_quorum(cib))
 		return;
 	if (without_vote)
 		preflight_stop(ret,

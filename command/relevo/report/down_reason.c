@@ -164,7 +164,7 @@ const char *down_reason_find(struct finder *finder, const struct cluster_service
 	const struct cluster_service *awaited = find_awaited(cluster, service);
 	const char *reason, *limit;
 
-	if (!cluster->quorate) {
+	if (!cluster->quorate && !cluster_ignores_quorum(cluster->cib)) {
 		set_advice(finder, "It may run on the unreachable nodes.", NULL);
 		return awaited ? describe_awaited(awaited) : "this partition has no quorum";
 	}
