@@ -64,3 +64,13 @@ $(cat)"
 		assert not wrong(5, 7)
 	END
 }
+
+@test "a file to replay that is missing or has an unknown step gets one line, before any host starts" {
+	local steps=$BATS_TEST_TMPDIR/steps
+	replay() { "$TESTS/soak/operator" --state "$BATS_TEST_TMPDIR/state" --replay "$steps" soak 1 0 "$steps.json"; }
+	run -1 replay
+	[[ ${#lines[@]} = 1 && $output == *"cannot read $steps: No such file"* ]] || fail "$output"
+	printf '\357\273\277pair\r\n# a comment\r\nmend\r\nfault of a\r\n' >"$steps"
+	run -1 replay
+	[[ ${#lines[@]} = 1 && $output == *"'fault of a' in $steps is no step"* ]] || fail "$output"
+}

@@ -28,6 +28,8 @@ MEND_S = 420
 RESTARTS_OTHERS = re.compile(r"shutdown|drill (cut|site)|recover --without")
 CRASHES = (128 + 6, 128 + 11)
 WITHOUT_YES = ("status", "log", "doctor", "metrics", "console")
+STEP = re.compile(r"[abc]: \S.*|failover [abc]|mend|"
+                  r"(fault|repair) ((off|blackout|uplink|unmounted|lun-[01]) [abc]|(replica-fails|damage) [abc] \S+)")
 
 
 class Violation(Exception):
@@ -75,10 +77,8 @@ class Sequence:
             self.look()
         elif verb == "failover":
             self.fail_over(*words)
-        elif verb == "mend":
-            self.mend()
         else:
-            raise ValueError(f"'{step}' is no step")
+            self.mend()
         self.check_status()
 
     # What the hosts show
