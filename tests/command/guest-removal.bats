@@ -276,6 +276,20 @@ steps() { # PATTERN
 	[ -z "$(steps lvremove)" ]
 }
 
+@test "a repeated --keep-disk that leaves both replicas also leaves their external metadata" {
+	shop "$(drive /dev/drbd0 vda)" r0
+	resource 0 1 /dev/vg/r0 2 /dev/vg/r0
+	sed -i 's|meta-disk internal|meta-disk /dev/vg/r0.md|' /etc/drbd.d/r0.res
+	volumes 1 vg/r0:kept vg/r0.md:going
+	volumes 2 vg/r0:going vg/r0.md:going
+	stand_in drbdsetup : # down
+	plan remove shop --keep-disk
+	[ -z "$(steps lvremove)" ]
+	replicas
+	plan remove shop --keep-disk
+	[ "$(grep ^lvremove plan | grep -o '/dev/.*' | xargs)" = "/dev/vg/r0.md /dev/vg/r0 /dev/vg/r0.md" ]
+}
+
 @test "remove clears the fail counts of a VM, but only after its stop" {
 	shop "$(drive /dev/vg/shop vda)"
 	sed -i "s|</status>|<node_state id='9' uname='kvm-01' in_ccm='true' crmd='online' join='member' expected='member'>\\
