@@ -137,6 +137,15 @@ m0.allows.kvm-03*'relevo_replica_await_resync r0'*'check_in_sync r0'*web.allows.
 	refused 'web is in maintenance or unmanaged' remove web
 }
 
+@test "remove is refused if Pacemaker would not stop the VM's DRBD resource" {
+	web_runs
+	sed -i "s|<lrm_resource id='web'.*</lrm_resource>|&\\n&|" cib.xml
+	sed -i "/^<lrm_resource id='web'/{s/web/m0.p/g; s/domain/mirror/}" cib.xml # it runs beside the VM
+	plan remove web
+	CIB_file=$WORK/cib.xml /usr/sbin/crm_resource --resource m0 --meta --set-parameter is-managed --parameter-value false
+	refused "does not manage 'm0'" remove web
+}
+
 @test "remove warns of a running resource that depends on the VM, and replica= does not" {
 	web_runs "$(ties app web)"
 	sed -i "s|<resources>|&<primitive id='app' class='ocf' provider='pacemaker' type='Dummy'/>|" cib.xml
