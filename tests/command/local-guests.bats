@@ -119,6 +119,18 @@ volume() { # HOST-NUMBER NAME [TAGS]
 	refused 'its tag says that it belongs to the VM 7d2f6c11' remove w1
 }
 
+@test "change removes no local volume that has a snapshot" {
+	enter w1 $HERE
+	sed -i "s|</devices>|<disk type='block'><source dev='/dev/vg/data'/><target dev='vdb'/></disk>&|" /etc/relevo/w1.xml
+	touch stopped
+	volume 1 w1
+	volume 1 data
+	plan change w1 vdb=-
+	[ "$(hosts_of ^lvremove)" = kvm-01 ]
+	echo '/dev/vg/saved|vg|8388608||data||uuid-2' >>volumes-kvm-01
+	refused "'/dev/vg/saved' on 'kvm-01' would be lost" change w1 vdb=-
+}
+
 @test "after interrupted adds on two hosts, remove spares the volume of a third" {
 	write_cib "" "" 3
 	separate_definitions
