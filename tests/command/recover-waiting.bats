@@ -271,6 +271,32 @@ allow() { # RESOURCE HOST...
 	grep relevo-unfinished-vm.web.replica cib.xml
 }
 
+@test "an unfinished replica move frees a VM only for its target, and only from its one absent source" {
+	local row vm_hosts drbd_hosts absent
+	add_drbd r0 StandAlone
+	degrade a r0 peer-lost:peer
+	add_vm web r0
+	HISTORY['b']='' HISTORY['c']=''
+	# The rows: a has the old replica; b is a member; the VM may also run on c; a is the target.
+	for row in 'b:b c:b' 'b:b a:c' 'b c:b a:b' 'b:b a:b'; do
+		IFS=: read -r vm_hosts drbd_hosts absent <<<"$row"
+		CONSTRAINTS=''
+		# shellcheck disable=SC2086 # lists of hosts
+		{ allow web $vm_hosts; allow r0-clone $drbd_hosts; }
+		write_cib
+		switch_off "$absent"
+		CIB_file=cib.xml crm_attribute --name relevo-unfinished-vm.web.replica --update 1
+		run -1 relevo status
+		if [ "$row" = 'b:b a:b' ]; then
+			output_has 'the move of its replica to a'
+			relevo recover --without=b --print | grep web.allows.a
+		else
+			[[ $output != *'the move of its replica to'* ]] || fail "$row: $output"
+			run -2 relevo recover --without=b --print
+		fi
+	done
+}
+
 @test "a VM waits for the link if each host has the only current replica of one disk" {
 	add_drbd r0 StandAlone
 	add_drbd r1 StandAlone
