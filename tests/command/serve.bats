@@ -57,6 +57,19 @@ FILE=/etc/relevo/www.cfg
 	[ -z "$(ls kvm-01/)" ]
 }
 
+@test "a host that a service leaves does not rename an edited file that it exports by NFS" {
+	with_hosts 2
+	relevo serve "${WWW[@]}" --yes
+	sed -i 's/^\tbalance .*/\tbalance first/' kvm-02/www.cfg
+	mkdir -p /var/lib/nfs
+	echo '/etc/relevo 192.0.2.1(rw)' >/var/lib/nfs/etab
+	run relevo change www hosts=kvm-01 --yes
+	rm /var/lib/nfs/etab
+	[ "$status" = 0 ] || fail "$output"
+	has "$output" "$FILE stays on kvm-02"
+	[ "$(ls kvm-02)" = www.cfg ]
+}
+
 @test "additions on one host reach all hosts, and outlive a change and the removal" {
 	with_hosts 2 web1=192.0.2.151
 	relevo serve "${WWW[@]}" --yes
