@@ -555,6 +555,33 @@ disk_xml() { # TARGET PATH [ELEMENTS]
 	relevo restore "$backup" --replace hda="$disk"
 }
 
+@test "a volume whose LVM tag names another VM is not written, although no definition has it" {
+	local bin=$BATS_TEST_TMPDIR/bin
+	head -c 4M /dev/zero >"$disk.device"
+	mkdir -p /dev/mapper
+	cp -a "$(losetup --find --show "$disk.device")" /dev/mapper/san-db
+	offline_cluster
+	printf '#!/bin/sh\ncase $* in *lv_dm_path,lv_tags*) echo /dev/san/db /dev/mapper/san-db relevo:vm=%s ;; esac\n' "${UUID%1}2" >"$bin/lvs"
+	chmod +x "$bin/lvs"
+	refused "belongs to the VM with UUID ${UUID%1}2" "$backup" --replace --stopped hda=/dev/mapper/san-db
+	rm /dev/mapper/san-db
+	cmp -n 4M "$disk.device" /dev/zero
+}
+
+@test "a VM is not stopped for a restore while another process has its device open" {
+	local device
+	head -c 4M /dev/zero >"$disk.device"
+	device=$(losetup --find --show "$disk.device")
+	recorded_guest
+	present guest "$UUID" "<disk type='block'><source dev='$device'/><target dev='hda'/></disk>"
+	sed -i 's/"Stopped"/"Started"/' "$cib"
+	run -2 relevo restore "$backup" --replace hda="$device" </dev/null
+	[[ $output == *--yes* ]] || fail "$output"
+	# shellcheck disable=SC2094 # the test holds it open
+	{ run -2 relevo restore "$backup" --replace hda="$device" </dev/null 5<&-; } 5<"$device"
+	[[ $output == *'uses it'* ]] || fail "$output"
+}
+
 @test "neither the device of another VM's DRBD resource nor a backing disk is written" {
 	offline_cluster
 	cat >/etc/drbd.d/db.res <<-END
