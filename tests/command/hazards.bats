@@ -418,6 +418,17 @@ vmdk_vm() {
 	run -1 grep -q today "$DISK"
 }
 
+@test "a snapshot needs room on each host, and checks that DRBD has not written while it was made" {
+	make_hosts
+	on_drbd
+	plan snapshot web
+	[ "$(grep -oE '^(relevo_(note|check_no)_writes .*|relevo_create_vm_snapshot )' plan | grep -vF '() (' | uniq | xargs)" = \
+		"relevo_note_writes $UUID r0 r1 relevo_create_vm_snapshot relevo_check_no_writes $UUID r0 r1" ]
+	# This is enough for one of the two disks.
+	sed -i 's/4398046511104/$([ $(uname -n) = kvm-02 ] \&\& echo 1610612736 || echo &)/' bin/vgs
+	refused "in the volume group 'vg' on kvm-02" snapshot web
+}
+
 @test "rollback needs a replica that can be promoted, and a snapshot that equals that of the other host" {
 	make_hosts
 	on_drbd with-snapshot
