@@ -1081,3 +1081,27 @@ print(*(one["what"] for one in json.load(sys.stdin)["findings"] if one["check"] 
 	on h1 'relevo doctor --timeout=60' | sed -n 's/^  run:  \(.*xendomains\)$/\1/p' | sh -e
 	is "$(findings xendomains)" ''
 }
+
+@test "a new host has its fence device before corosync.conf lists it" {
+	stand_in fence_switch 'echo "<resource-agent name=\"fence_switch\"><parameters><parameter name=\"plug\"/></parameters></resource-agent>"'
+	cluster 2
+	plan join h3 "--fence='h3: fence_switch plug=3'"
+	run -0 sed -n '/^relevo_[a-z_]*() ($/,/^)$/d; s/.*<primitive id="fence-h3".*/device/p; s/^relevo_install_corosync_conf.*/list/p' plan
+	is "${lines[*]}" "device list"
+}
+
+@test "a new host gets another UUID for libvirt only if another host has the same" {
+	local conf=/etc/libvirt/libvirtd.conf before
+	separate() { sh -ec "$(sed -n '/^relevo_[a-z_]*() ($/,/^)$/p' plan); relevo_separate_host_uuid $*"; }
+	cluster 2
+	plan join h3
+	grep -q '^relevo_separate_host_uuid [^ ]*h3[^ ]* [^ ]*h1' plan
+	stand_in systemctl 'echo "$*" >>$WORK/units'
+	before=$(<$conf)
+	separate qemu:///system qemu:///system test:///default
+	[[ $(<$conf) = "$before" && ! -e units ]]
+	separate qemu:///system qemu:///system qemu+unix:///system
+	is "$(<units)" 'restart libvirtd'
+	is "$(grep -c '^host_uuid = "[0-9a-f-]\{36\}"$' $conf)" 1
+	[ "$(grep ^host_uuid $conf)" != "$(grep ^host_uuid <<<"$before")" ]
+}

@@ -106,6 +106,21 @@ relevo_check_libvirt() (
 	done
 )
 
+# URI
+relevo_host_uuid() (
+	timeout 60 virsh -c "$1" capabilities | sed -n '/<uuid>/{p;q}'
+)
+
+# OWN-URI URI...: libvirt refuses to migrate between hosts with the same UUID, which clones and some mainboards have.
+relevo_separate_host_uuid() (
+	own=$1 uuid=$(relevo_host_uuid "$1")
+	for uri; do
+		[ -n "$uuid" ] && [ "$uri" != "$own" ] && [ "$(relevo_host_uuid "$uri")" = "$uuid" ] || continue
+		sed -i -e "\$a host_uuid = \"$(cat /proc/sys/kernel/random/uuid)\"" -e '/^[[:space:]]*host_uuid[[:space:]]*=/d' /etc/libvirt/libvirtd.conf
+		exec systemctl restart libvirtd
+	done
+)
+
 # HOST: before HOST gets this host's VM and DRBD definitions, keeps a copy of each of its own that has
 # the same name and other content. It may be that of another VM.
 relevo_keep_differing_definitions() (
