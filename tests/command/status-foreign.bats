@@ -42,3 +42,16 @@ load ../support/replicas.bash
 	run -1 relevo status
 	output_has 'starts services too' mine
 }
+
+@test "no failover is promised while a lost host cannot be fenced" {
+	add_vm web '' a
+	HISTORY['b']='' HISTORY['c']=''
+	RESOURCES+="<primitive id='switch' class='stonith' type='fence_apc'><instance_attributes id='switch.o'>
+		<nvpair id='switch.l' name='pcmk_host_list' value='a b'/></instance_attributes></primitive>"
+	write_cib
+	run -1 relevo status
+	grep -E '^web .* moves to ' <<<"$output"
+	sed -i "s/uname='c' in_ccm='true' crmd='online' join='member'/uname='c' in_ccm='false' crmd='offline' join='down'/" cib.xml
+	run -1 relevo status
+	grep -E '^web .* a +manual failover' <<<"$output" || fail "$output"
+}

@@ -194,12 +194,16 @@ static void make_forecast(struct cluster_query *query, struct forecast_site *sit
 	const struct cluster_state *cluster = &query->cluster;
 
 	cib_each_node (node, cluster->cib) {
-		if (!forecast_fails(node, site->site, site->host))
+		bool fails = forecast_fails(node, site->site, site->host);
+		int number = cluster_node_number(cluster, xml_get(node, "uname"));
+
+		/* Nothing starts before a node that is lost already has been fenced too. */
+		if (!fails && (number < 0 || cluster->node[number].state != NODE_LOST))
 			continue;
 		for (enum failure failure = 0; failure < FAILURES; failure++)
 			site->fenced_ms[failure] = fencing_time_of_both(site->fenced_ms[failure],
-				fencing_time(cluster->cib, xml_get(node, "uname"), failure,
-					&query->fencing));
+				fencing_time(cluster->cib, xml_get(node, "uname"),
+					fails ? failure : FAILURE_HOST, &query->fencing));
 	}
 	site->result = arena_alloc((size_t)cluster->services * sizeof(*site->result));
 	forecast_make(cluster, site);
