@@ -256,7 +256,7 @@ steps() { # PATTERN
 	sed 's/Inconsistent/Consistent/; s/:Connected/:Connecting/; s/peer-disk:UpToDate/peer-disk:DUnknown/' connected >bin/drbdsetup
 	plan remove shop --keep-disk
 	[ -z "$(steps lvremove)" ]
-	has "$(cat said)" "each remaining replica of 'r0' stays"
+	has "$(cat said)" "each remaining replica of 'r0' stays" 'Consistent on kvm-01, down on kvm-02'
 	sed -i '2s/kvm-01/kvm-02/' bin/drbdsetup
 	plan remove shop --keep-disk
 	[ "$(steps 'lvremove|drbdadm down')" = "kvm-01 drbdadm kvm-02 drbdadm" ]

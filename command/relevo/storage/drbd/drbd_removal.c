@@ -117,6 +117,21 @@ static enum exit_code check_groups(const struct guest *guest, bool keep, int hos
 	return EXIT_OK;
 }
 
+/* "UpToDate on a, Diskless on b" */
+static const char *describe_replicas(const struct guest *guest, const char *mirror)
+{
+	struct words states = { 0 };
+
+	for (int i = 0; i < guest->count; i++) {
+		const struct drbd *state = drbd_host_state(&guest->facts[i], mirror);
+
+		words_add(&states,
+			arena_printf("%s on %s", state ? drbd_disk_name(state->disk) : "down",
+				guest->hosts[i]));
+	}
+	return words_join(&states, ", ");
+}
+
 enum exit_code drbd_removal_check(struct plan *plan, const struct guest *guest, bool keep)
 {
 	for (int i = 0; i < guest->count; i++) {
@@ -138,8 +153,8 @@ enum exit_code drbd_removal_check(struct plan *plan, const struct guest *guest, 
 			guest_is_disconnected(guest, guest->mirror[i]) &&
 			!needs_sync(guest, keep, guest->mirror[i]))
 			cli_report(guest->name,
-				"each remaining replica of '%s' stays, because it may have been written since the interruption",
-				guest->mirror[i]);
+				"each remaining replica of '%s' stays, because it may have been written since the interruption (%s)",
+				guest->mirror[i], describe_replicas(guest, guest->mirror[i]));
 		if (needs_sync(guest, keep, guest->mirror[i]) && !replica_prove(plan, &request))
 			return EXIT_REFUSED;
 	}
