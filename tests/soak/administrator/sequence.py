@@ -206,12 +206,14 @@ class Sequence:
                                   for seen in (before, self.seen))
             if had_good and not has_good and self._damaged_hosts(self.seen, subject) and words[0] != "restore":
                 raise Violation("data", f"the only good replica of {subject} is gone")
-        if code != DONE or RESTARTS_OTHERS.match(" ".join(words)):
+        # A drain or a move fails if it has restarted a VM, which only a fault excuses.
+        must_migrate = words[0] in ("drain", "move") and not (self.faults.active() or before.status["problems"])
+        if code != DONE and not must_migrate or RESTARTS_OTHERS.match(" ".join(words)):
             return
         working, unseen = self.seen.working(), self.faults.hosts_with("uplink")
         for name, (_, boots) in before.working().items():
             is_hidden = unseen.intersection(self.seen.places(name))
-            if name != subject and not is_hidden and working.get(name, (None, None))[1] != boots:
+            if (name != subject or must_migrate) and not is_hidden and working.get(name, (None, None))[1] != boots:
                 raise Violation("no other VM is disturbed", f"{name} was stopped or restarted")
 
     # Faults
