@@ -1082,12 +1082,18 @@ print(*(one["what"] for one in json.load(sys.stdin)["findings"] if one["check"] 
 	is "$(findings xendomains)" ''
 }
 
-@test "a new host has its fence device before corosync.conf lists it" {
-	stand_in fence_switch 'echo "<resource-agent name=\"fence_switch\"><parameters><parameter name=\"plug\"/></parameters></resource-agent>"'
+@test "a new host that corosync.conf lists needs no fencing before it has joined, and the join can be repeated" {
 	cluster 2
-	plan join h3 "--fence='h3: fence_switch plug=3'"
-	run -0 sed -n '/^relevo_[a-z_]*() ($/,/^)$/d; s/.*<primitive id="fence-h3".*/device/p; s/^relevo_install_corosync_conf.*/list/p' plan
-	is "${lines[*]}" "device list"
+	plan join h3
+	apply relevo_install_corosync_conf
+	# As the controller of a member does at its start.
+	cibadmin --modify --allow-create --scope nodes --xml-text '<node id="3" uname="h3"/>'
+	run -0 /usr/sbin/crm_simulate --xml-file cib.xml --run
+	[[ $output == *'OFFLINE: [ h3 ]'* && $output != *Fence* ]] || fail "$output"
+	sed -i -e '1i # unfinished: relevo join h3' -e 's/^nodelist {/&\nnode {\nname: h3\nnodeid: 3\nring0_addr: 192.0.2.3\n}/' \
+		host/h[12]/corosync/corosync.conf
+	plan join h3
+	run -1 grep -e 'stonith_admin --confirm' -e '<node_state' plan
 }
 
 @test "a new host gets another UUID for libvirt only if another host has the same" {
@@ -1096,12 +1102,13 @@ print(*(one["what"] for one in json.load(sys.stdin)["findings"] if one["check"] 
 	cluster 2
 	plan join h3
 	grep -q '^relevo_separate_host_uuid [^ ]*h3[^ ]* [^ ]*h1' plan
-	stand_in systemctl 'echo "$*" >>$WORK/units'
+	stand_in systemctl 'pid=$(cat /run/libvirtd.pid); kill $pid; tail --pid=$pid -s 0.1 -f /dev/null; libvirtd --daemon 3>&-'
 	before=$(<$conf)
 	separate qemu:///system qemu:///system test:///default
-	[[ $(<$conf) = "$before" && ! -e units ]]
+	[ "$(<$conf)" = "$before" ]
 	separate qemu:///system qemu:///system qemu+unix:///system
-	is "$(<units)" 'restart libvirtd'
 	is "$(grep -c '^host_uuid = "[0-9a-f-]\{36\}"$' $conf)" 1
 	[ "$(grep ^host_uuid $conf)" != "$(grep ^host_uuid <<<"$before")" ]
+	stand_in systemctl :
+	run -1 separate qemu:///system qemu+unix:///system
 }

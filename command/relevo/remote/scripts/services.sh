@@ -117,7 +117,10 @@ relevo_separate_host_uuid() (
 	for uri; do
 		[ -n "$uuid" ] && [ "$uri" != "$own" ] && [ "$(relevo_host_uuid "$uri")" = "$uuid" ] || continue
 		sed -i -e "\$a host_uuid = \"$(cat /proc/sys/kernel/random/uuid)\"" -e '/^[[:space:]]*host_uuid[[:space:]]*=/d' /etc/libvirt/libvirtd.conf
-		exec systemctl restart libvirtd
+		systemctl restart libvirtd
+		[ "$(relevo_host_uuid "$own")" != "$uuid" ] ||
+			relevo_fail 'its libvirt has the UUID of another host (set host_uuid in /etc/libvirt/libvirtd.conf)'
+		exit
 	done
 )
 

@@ -8,11 +8,13 @@
 #include "base/value.h"
 #include "cib/corosync_conf.h"
 #include "cli/common.h"
+#include "cli/xml_edit.h"
 #include "cluster/quorum_settings.h"
 #include "cluster/tuned_properties.h"
 #include "net/prefix.h"
 #include "relocate/migration_limit.h"
 #include "remote/cib_edits.h"
+#include "remote/cib_steps.h"
 #include "remote/plan.h"
 #include "remote/reply.h"
 #include "remote/shell.h"
@@ -355,6 +357,27 @@ static void plan_quorum_policy(struct join *join, bool freeze)
 		edit_cluster_option("no-quorum-policy", freeze ? "freeze" : policy));
 }
 
+/*
+ * A member whose Pacemaker restarts learns the hosts of corosync.conf, and nothing then starts
+ * until each that was never seen is fenced. A new host has no fence device yet, and must not be
+ * reset. So it is first recorded as cleanly stopped, which is true until it joins.
+ */
+static void plan_known_as_stopped(struct join *join)
+{
+	for (const struct join_host *host = join->host; host < join->host + join->count; host++) {
+		const char *id = arena_printf("%d", host->corosync.number);
+		xmlNode *cib = draft_begin(NULL).cib;
+
+		if (!host->is_node || host->was_member || cib_node_by_name(join->cib, host->name))
+			continue;
+		xml_add(draft_section(cib, "nodes"), "node", "id", id, "uname", host->name, NULL);
+		xml_add(xml_add(cib, "status", NULL), "node_state", "id", id, "uname", host->name,
+			"in_ccm", "false", "crmd", "offline", "join", "down", "expected", "down",
+			NULL);
+		plan_commit_update(&join->plan, arena_printf("%s\n", xml_dump(cib, true)), NULL);
+	}
+}
+
 void join_plan_corosync(struct join *join)
 {
 	struct plan *plan = &join->plan;
@@ -378,6 +401,8 @@ void join_plan_corosync(struct join *join)
 				"relevo_copy_existing %s /etc/corosync /etc/corosync/authkey /etc/corosync/qdevice /etc/corosync/uidgid.d",
 				join->host[i].name);
 	join_plan_early_fencing(join);
+	if (join->cib)
+		plan_known_as_stopped(join);
 	if (may_lose_quorum)
 		plan_quorum_policy(join, true);
 	if (grows)

@@ -633,10 +633,34 @@ static void plan_warnings(struct join *join)
 	}
 }
 
-static void plan_devices(struct join *join)
+/*
+ * Running resources continue, but Pacemaker starts none until there is a fence device. So an
+ * interrupted join cannot leave two nodes that start VMs without fencing.
+ */
+void join_plan_early_fencing(struct join *join)
+{
+	if (join->cib && join->changes_votes && corosync_conf_count(join->old_conf) == 1)
+		plan_add_commands(&join->plan, join->self, plan_set_fencing(join->document, true));
+}
+
+/* With fencing enabled, Pacemaker starts nothing unless it has a fence device. */
+static void plan_no_fencing(struct join *join)
+{
+	if (!join->cib ||
+		(cluster_has_single_node(join->cib) && !fence_device_next(join->cib, NULL)))
+		plan_add_commands(&join->plan, join->self, plan_set_fencing(join->document, false));
+}
+
+void join_plan_fencing(struct join *join)
 {
 	struct cib_draft devices = draft_devices(join);
 
+	if (join_options.alone) {
+		plan_no_fencing(join);
+		return;
+	}
+	if (join_options.disk)
+		plan_sbd_test(join);
 	for (int i = 0; i < fencing.count; i++) {
 		const struct join_device *device = &fencing.device[i];
 		struct plan_step *step = plan_add_step(
@@ -652,47 +676,6 @@ static void plan_devices(struct join *join)
 	plan_commit_update(&join->plan, draft_take_update(&devices), NULL);
 	for (int i = 0; i < fencing.count; i++)
 		join_bmc_plan_cleanup(join, &fencing.device[i], true);
-}
-
-/*
- * Once corosync.conf lists a new host, a restarted Pacemaker starts nothing until that host is
- * fenced. So its device comes first, unless that is a disk, which needs the host's sbd.
- */
-static bool has_early_devices(const struct join *join)
-{
-	return join->cib && join->changes_votes && join->added.count && !join_options.disk;
-}
-
-/*
- * Running resources continue, but Pacemaker starts none until there is a fence device. So an
- * interrupted join cannot leave two nodes that start VMs without fencing.
- */
-void join_plan_early_fencing(struct join *join)
-{
-	if (has_early_devices(join))
-		plan_devices(join);
-	if (join->cib && join->changes_votes && corosync_conf_count(join->old_conf) == 1)
-		plan_add_commands(&join->plan, join->self, plan_set_fencing(join->document, true));
-}
-
-/* With fencing enabled, Pacemaker starts nothing unless it has a fence device. */
-static void plan_no_fencing(struct join *join)
-{
-	if (!join->cib ||
-		(cluster_has_single_node(join->cib) && !fence_device_next(join->cib, NULL)))
-		plan_add_commands(&join->plan, join->self, plan_set_fencing(join->document, false));
-}
-
-void join_plan_fencing(struct join *join)
-{
-	if (join_options.alone) {
-		plan_no_fencing(join);
-		return;
-	}
-	if (join_options.disk)
-		plan_sbd_test(join);
-	if (!has_early_devices(join))
-		plan_devices(join);
 	if (join->is_replacement && join->watchdog.was_on) /* it may have another BMC */
 		plan_add_commands(&join->plan, join->self,
 			edit_node_attribute(

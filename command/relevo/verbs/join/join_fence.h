@@ -25,8 +25,7 @@ void join_remove_typed_passwords(void);
 xmlNode *join_fencing_cib(const struct join *join);
 bool join_adds_devices(void);
 
-/* Before Corosync learns of a new host: adds its fence device, and in a cluster of one enables
- * fencing. */
+/* Enables fencing in a cluster of one host, before Corosync learns of another. */
 void join_plan_early_fencing(struct join *join);
 
 #endif

@@ -150,7 +150,7 @@ static void plan_vm_hosts(struct join *join)
 	}
 	plan_add_step(plan, sites, "relevo_check_libvirt %p", &uris);
 	for (const struct join_host *host = join->host; host < join->host + join->count; host++)
-		if (host->runs_guests && host->is_named)
+		if (host->runs_guests && host->is_named && host->is_new)
 			plan_add_step(plan, host->name, "relevo_separate_host_uuid %s %p",
 				join_tls_uri(host), &uris);
 	plan_add_step(plan, sites, "relevo_start_ringd");
