@@ -173,6 +173,23 @@ sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))" "$@"
 	run -1 lab run a grep unfinished /etc/corosync/corosync.conf
 }
 
+@test "a member that restarts while a new host is only listed does not wait for its fencing" {
+	lab run a relevo leave c --yes
+	# shellcheck disable=SC2086
+	cut_off "adding the new hosts" join b --vote=c $BMCS
+	lab run b grep -q 'name: c$' /etc/corosync/corosync.conf
+	lab run b sh -c 'systemctl stop pacemaker corosync && systemctl start corosync pacemaker'
+	until_true 30 online b "a b"
+	run -0 lab run a crm_mon -1
+	[[ $output == *"OFFLINE: [ c ]"* ]] || fail "$output"
+	lab run a cibadmin --create --scope resources --xml-text '<primitive id="job" class="ocf" provider="pacemaker" type="Dummy"/>'
+	until_true 10 lab run a sh -c 'crm_mon -1 | grep -q "job.*Started"'
+	lab run a cibadmin --delete --xml-text '<primitive id="job"/>'
+	join b --vote=c
+	online c "a b c"
+	is_sound c
+}
+
 # bats test_tags=night
 @test "a host that died is refused until it is off, and comes back empty, though the call was killed" {
 	lab run a cibadmin --create --scope resources --xml-text '<primitive id="work" class="ocf" provider="pacemaker" type="Dummy"/>'
