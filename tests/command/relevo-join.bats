@@ -190,6 +190,20 @@ sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))" "$@"
 	is_sound c
 }
 
+@test "a join that is confirmed after another has added the host does not record it as stopped" {
+	local before
+	lab run a relevo leave c --yes
+	lab run a sh -c "mkfifo /run/answer; touch /var/log/late
+		setsid -f script -qfec 'relevo join b --vote=c ${BMCS% --yes} --no-watchdog; echo ended \$?' /var/log/late 0<>/run/answer >/dev/null 2>&1"
+	until_true 30 lab run a grep -q 'Begin?' /var/log/late
+	join b --vote=c
+	before=$(pids c)
+	lab run a sh -c 'echo y >/run/answer'
+	until_true 60 lab run a grep -q '^ended' /var/log/late
+	lab run a cibadmin --query --xpath "//node_state[@uname='c'][@expected='member']"
+	[ "$(pids c)" = "$before" ]
+}
+
 # bats test_tags=night
 @test "a host that died is refused until it is off, and comes back empty, though the call was killed" {
 	lab run a cibadmin --create --scope resources --xml-text '<primitive id="work" class="ocf" provider="pacemaker" type="Dummy"/>'
