@@ -57,6 +57,13 @@ const char *operation_lease_query(
 void operations_read(struct operations *ret, const xmlNode *cib);
 
 /*
+ * corosync.conf begins with one of these markers until all of its nodes are members. The first
+ * marks a new cluster. The second is followed by the names of the hosts that are being added.
+ */
+#define JOIN_MARKER_NEW   "# unfinished: relevo join\n"
+#define JOIN_MARKER_ADDED "# unfinished: relevo join "
+
+/*
  * Pure: true if relevo join has not finished with this corosync.conf, which may be NULL. The file
  * is the only record while a new cluster has no quorum, and the only one of older releases.
  */

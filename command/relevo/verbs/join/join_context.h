@@ -5,6 +5,7 @@
 
 #include "cib/corosync_conf.h"
 #include "cli/common.h"
+#include "cluster/activities/operation_state.h"
 #include "cluster/cib_draft.h"
 #include "cluster/cluster_tools.h"
 #include "net/prefix.h"
@@ -12,14 +13,7 @@
 #include "remote/ssh.h"
 #include "remote/watchdog_plan.h"
 
-/*
- * corosync.conf begins with one of these markers until all of its nodes are members. The first
- * marks a new cluster. The second is followed by the names of the hosts that are being added.
- */
-#define JOIN_MARKER_NEW   "# unfinished: relevo join\n"
-#define JOIN_MARKER_ADDED "# unfinished: relevo join "
-
-/* This one stays until all nodes run with new timeouts, if nothing else changes. */
+/* This marker stays until all nodes run with new timeouts, if nothing else changes. */
 #define JOIN_MARKER_NETWORK JOIN_MARKER_ADDED "--network\n"
 
 /* The new corosync.conf until the join has finished. */

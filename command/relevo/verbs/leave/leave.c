@@ -14,6 +14,7 @@
 #include "cluster/activities/activity.h"
 #include "cluster/activities/conflicts.h"
 #include "cluster/activities/drain_state.h"
+#include "cluster/activities/operation_state.h"
 #include "cluster/cib_draft.h"
 #include "cluster/constraints.h"
 #include "cluster/fencing/cluster_timeouts.h"
@@ -388,7 +389,9 @@ static enum exit_code check_cluster(struct leave *leave)
 	if (leave->is_qnetd)
 		return EXIT_OK;
 	if (!leave->online && node.unclean)
-		return cli_error(0, arena_printf("stonith_admin --fence %s", leave->name),
+		return cli_error(0,
+			arena_printf("stonith_admin --fence %s; or --confirm, if you have seen it",
+				leave->name),
 			"nothing was done: the cluster cannot know that '%s' is off", leave->name);
 	leave->local_vms = leave_list_local_vms(leave->cib, leave->name);
 	if (leave->online && leave->local_vms.count)
@@ -451,10 +454,19 @@ static enum exit_code check_host(struct leave *leave)
 	return code == EXIT_OK && !leave->is_qnetd ? check_mirrors(leave) : code;
 }
 
+/* The length of the line by which corosync.conf shows an unfinished join of the leaving host, or 0.
+ */
+static size_t measure_join_marker(const struct leave *leave)
+{
+	const char *marker = arena_printf(JOIN_MARKER_ADDED "%s\n", leave->name);
+
+	return strncasecmp(leave->conf, marker, strlen(marker)) == 0 ? strlen(marker) : 0;
+}
+
 /* Builds corosync.conf for the remaining hosts. A single host needs no quorum device. */
 static const char *write_corosync_conf(struct leave *leave)
 {
-	char *conf = strdup(leave->conf);
+	char *conf = strdup(leave->conf + measure_join_marker(leave));
 
 	if (leave->has_watchdog)
 		conf = watchdog_remove_from_corosync(conf);
@@ -590,6 +602,9 @@ static void plan_corosync(struct leave *leave)
 	if (!leave->has_watchdog)
 		add_step(leave, leave->self, shell_command("relevo_await_quorum"));
 	add_step(leave, leave->self, shell_command("relevo_restore_quorum_policy"));
+	if (measure_join_marker(leave) &&
+		strcmp(cib_property(leave->cib, "no-quorum-policy"), "freeze") == 0)
+		add_step(leave, leave->self, edit_cluster_option("no-quorum-policy", "stop"));
 }
 
 /* Removes the host from a fence device's list, "a b c", or from its map, "a:1;b:2,3;c:4". */
