@@ -94,7 +94,11 @@ was_undisturbed() { # NODE
 @test "a pair runs a VM with two DRBD resources" {
 	relevo join b --fence="a: $DEVICE; b: $DEVICE"
 	relevo add g1 --image="$(realpath "$TESTS/../build/guest/cloud.qcow2")" --size=32M --memory=128M --vcpus=1 \
-		--system=linux2016 --address=$NETWORK.151/24 --home=a
+		--system=linux2016 --address=$NETWORK.151/24 --home=a --no-start
+	for node in a b; do
+		lab run $node sh -c "$(odd_memory_command g1)"
+	done
+	lab run a relevo start g1 </dev/null
 	until_true 120 stamp
 	stamp >"$STATE/first"
 	relevo change g1 disk=+8M
@@ -132,6 +136,7 @@ is_shown() {
 
 @test "the VM migrates to the new replica, and the other one moves away from its home" {
 	relevo move g1 c
+	has_all_records c
 	relevo change g1 replica=d
 	[ "$(allowed g1), $(allowed g1-mirrors)" = 'c d, c d' ]
 	has_replica d

@@ -48,3 +48,14 @@ make_bmc() { # NODE NUMBER
 	sed -i 's/"admin" "pass-w0rd"/"cluster" "pass-w0rd"/' "$STATE/bmc-$1/lan.conf"
 	lab run client sh -c "cd /run/lab/bmc-$1 && setsid -f ipmi_sim -n -c lan.conf -f sim.emu -s state >>out 2>&1 </dev/null"
 }
+
+# Prints the command that changes the definition of a VM with 128 MiB on a host. Otherwise an emulating QEMU would lose
+# writes to memory in a live migration: see lab/guest.py.
+odd_memory_command() { # VM
+	local word words=''
+	for word in -object memory-backend-ram,id=odd,size=131080k -machine memory-backend=odd -m 131080k; do
+		words+="<arg value=\"$word\"/>"
+	done
+	echo "sed -i 's|^</domain>|<commandline xmlns=\"http://libvirt.org/schemas/domain/qemu/1.0\">$words</commandline>&|'" \
+		"/etc/relevo/$1.xml"
+}

@@ -130,16 +130,6 @@ storage_options() { # VM
 	esac
 }
 
-# Or an emulating QEMU would lose writes to memory in a live migration: see lab/guest.py.
-make_memory_odd() { # VM
-	local word words=''
-	for word in -object memory-backend-ram,id=odd,size=131080k -machine memory-backend=odd -m 131080k; do
-		words+="<arg value=\"$word\"/>"
-	done
-	on_both "sed -i 's|^</domain>|<commandline xmlns=\"http://libvirt.org/schemas/domain/qemu/1.0\">$words</commandline>&|' \
-		/etc/relevo/$1.xml"
-}
-
 add_vm() { # VM OPTION...
 	# shellcheck disable=SC2046 # a list of options
 	relevo add "$1" --image="$(realpath "$TESTS/../build/guest/cloud.qcow2")" --size=48M --memory=128M --vcpus=1 \
@@ -161,7 +151,7 @@ need_vm() { # VM OPTION...
 	[ "${STORAGE_OF[$1]}" != drbd-lan ] || relevo join b --replication=names
 	add_vm "$@" --no-start
 	[ "${STORAGE_OF[$1]}" != drbd-lan ] || relevo join b --replication=auto
-	make_memory_odd "$1"
+	on_both "$(odd_memory_command "$1")"
 	! uses directory || on c "crm_resource --resource $1 --set-parameter migrate_options --parameter-value=--unsafe"
 	lab run a relevo start "$1" </dev/null
 	start_client "$1" vm "$(address_of "$1")"
