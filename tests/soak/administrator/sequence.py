@@ -23,7 +23,7 @@ from test_site import BACKUPS, NO_ANSWER, NODES, Result, Site, for_each
 COMMAND_S = 900
 REPORT_S = 100  # until status must know of a fault, and until a fault has had its effects
 FAILOVER_S = 180
-MEND_S = 420
+MEND_S, MEND_WITHOUT_REMEDY_S = 420, 150
 # These may restart VMs that they do not name. A drain and a move must migrate them live.
 RESTARTS_OTHERS = re.compile(r"shutdown|drill (cut|site)|recover --without")
 CRASHES = (128 + 6, 128 + 11)
@@ -300,9 +300,10 @@ class Sequence:
         for fault in self.faults.active():
             self.faults.repair(fault)
         self.look()
-        end, tried = time.monotonic() + MEND_S, {}
+        began, tried = time.monotonic(), {}
         while wrong := self._unmended():
-            if time.monotonic() > end:
+            idle = time.monotonic() - max([began, *tried.values()])
+            if time.monotonic() > began + MEND_S or idle > MEND_WITHOUT_REMEDY_S:
                 raise Violation("the remedies work", wrong)
             due = [remedy for remedy in self._remedies() if time.monotonic() > tried.get(remedy, 0) + REPORT_S / 2]
             if due:
