@@ -35,7 +35,10 @@ package_of = $(patsubst libxml-2.0%,libxml2%,$(patsubst libnettle%,nettle%,$(pat
 # Who names the libraries by hand needs no pkg-config.
 by_hand := $(filter command environment,$(origin LDLIBS))
 
-override CFLAGS  += -std=gnu11 -D_GNU_SOURCE -iquote lib -iquote . -iquote command/relevo -iquote $(B)/texts -MMD -MP $(WARN)
+# C23, except with the older compilers of the distributions for which relevo is packaged.
+standard := $(shell $(CC) -std=gnu23 -E -x c /dev/null >/dev/null 2>&1 && echo gnu23 || echo gnu11)
+
+override CFLAGS  += -std=$(standard) -D_GNU_SOURCE -iquote lib -iquote . -iquote command/relevo -iquote $(B)/texts -MMD -MP $(WARN)
 # An agent of others may still name a header without its room: "agent.h" for "ocf/agent.h".
 rooms := $(sort $(dir $(wildcard lib/*/*.h)))
 override CFLAGS  += $(addprefix -idirafter ,$(rooms))

@@ -7,7 +7,7 @@
 load ../support/node.bash
 
 setup_file() {
-	export CLONE=$BATS_FILE_TMPDIR/relevo
+	export CLONE=$BATS_FILE_TMPDIR/relevo PATH=${BUILD_PATH:-$PATH}
 	mkdir "$CLONE"
 	cd "$TESTS/.." || return
 	git ls-files -z --cached --others --exclude-standard | tar c --null -T - | tar x -C "$CLONE"

@@ -251,7 +251,7 @@ static int count_hasty(const struct world *world, struct world *ret_next, uint8_
 static uint32_t follow(struct world *world, uint32_t number)
 {
 	struct world next;
-	uint8_t event;
+	uint8_t event = 0;
 
 	for (int length = 0; length < ROOM && !world->over && !promise_counts(search_.broken) &&
 			     (search_.options->calm || world->faults == search_.options->faults) &&

@@ -9,7 +9,7 @@ files_in() { # DIRECTORY
 }
 
 @test "all but the command is built and installed without command/, also over an earlier installation" {
-	local root=$TESTS/..
+	local root=$TESTS/.. PATH=${BUILD_PATH:-$PATH}
 	cd "$BATS_TEST_TMPDIR"
 	mkdir -p tree/build/obj
 	cp -a "$root"/{Makefile,agents,fence,lib,man} tree

@@ -20,3 +20,12 @@ compile_in() { # DIRECTORY
 		cmp {plain,"$name"}/build/obj/lib/base/host_name.o
 	done
 }
+
+@test "the standard is C23, or C11 if the compiler refuses that" {
+	local compiler
+	for compiler in true:gnu23 false:gnu11; do
+		run -0 env -u MAKEFLAGS make --dry-run -C "$TESTS/.." B="$BATS_TEST_TMPDIR" CC="${compiler%:*}" \
+			"$BATS_TEST_TMPDIR/obj/lib/base/host_name.o"
+		[[ $output == *" -std=${compiler#*:} "* ]] || fail "$output"
+	done
+}

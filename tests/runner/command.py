@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import re
 import signal
+import shutil
 import subprocess
 import threading
 import time
@@ -19,13 +20,16 @@ LONGEST_MINUTES = 30
 SAID = ROOT / "build/check"
 GRACE_SECONDS = 20
 SYSTEM = "/usr/sbin:/usr/bin:/sbin:/bin"
+COMPILER = shutil.which("cc") or "/usr/bin/cc"
 # Programs of the system come first: a python3 of a version manager's takes half a second to start.
+# BUILD_PATH: for a make that continues the caller's build, which another cc would begin anew.
 # LAB_KEEPER: a lab ends with this process, whatever became of the suite that made it.
 # LAB_SAVES_CPU: three changes to Corosync (tests/lab/README.md).
 # LANG, LANGUAGE: tests read the messages, numbers and sort order of other programs. LC_ALL would make each
 # process load twelve files of the locale.
 ENVIRONMENT = dict({name: value for name, value in os.environ.items() if not name.startswith("LC_")},
                    PATH=f"{SYSTEM}:{os.environ.get('PATH', '')}",
+                   BUILD_PATH=f"{os.path.dirname(COMPILER)}:{SYSTEM}:{os.environ.get('PATH', '')}",
                    LAB_KEEPER=str(os.getpid()), LAB_SAVES_CPU="1", LANG="C", LC_CTYPE="C.UTF-8", LANGUAGE="",
                    ASAN_OPTIONS="detect_leaks=0:abort_on_error=0:quarantine_size_mb=32",
                    UBSAN_OPTIONS="print_stacktrace=1")

@@ -27,6 +27,7 @@ PLATFORMS = ("debian-11", "debian-12", "debian-13", "debian-13-ahead", "debian-t
              "debian-12-readme", "debian-13-readme")
 PLATFORM_MINUTES = 180
 GCC, SANITIZED = "build", "build/sanitized"
+WITH_BUILD_PATH = ("env", f"PATH={command.ENVIRONMENT['BUILD_PATH']}")
 # One build for the sanitizers and for the fuzzer's eyes. What runs for hours is worth an optimizer's time.
 SANITIZERS = ("-g1 {} -fno-omit-frame-pointer -fno-sanitize-recover=undefined -Werror "
               "-fsanitize=fuzzer-no-link,address,undefined")
@@ -78,7 +79,7 @@ def build(name: str, directory: str, *targets: str, optimized: bool = False) -> 
     variant = " ".join(words[2:])
     if not targets:
         words = ["python3", "-B", "tests/runner/linked_only.py", directory, *words, "--silent"]
-    return Job(name, STATIC, partial(one_command, name, [*words]), COMPILE, variant=variant)
+    return Job(name, STATIC, partial(one_command, name, [*WITH_BUILD_PATH, *words]), COMPILE, variant=variant)
 
 
 def xen_image() -> Job:
@@ -96,7 +97,8 @@ def compiler_warnings() -> Job:
 
 def explore(is_deep: bool) -> Job:
     """Every order of faults on the decisions, in a simulated world. It has no deadline."""
-    words: list[command.Word] = ["sh", "-c", f"make -s explore && exec {GCC}/explore{' --all' if is_deep else ''}"]
+    words: list[command.Word] = [*WITH_BUILD_PATH, "sh", "-c",
+                                 f"make -s explore && exec {GCC}/explore{' --all' if is_deep else ''}"]
     return Job("explore", SIMULATION, partial(one_command, "explore", words, tap=True), COMPILE,
                variant="deep" if is_deep else "")
 

@@ -35,7 +35,8 @@ def new_files(root: Path) -> list[str]:
 def compiler_flags(root: Path) -> list[str]:
     """The language, macros and include directories of the last build, and those that tests/fakes needs."""
     fuse = subprocess.run(["pkg-config", "--cflags", "fuse3"], capture_output=True, text=True, check=False).stdout
-    words = shlex.split(f"{(root / 'build/flags').read_text()} {fuse}")
+    # Before version 18, clang knows C23 only by its draft's name.
+    words = shlex.split(f"{(root / 'build/flags').read_text()} {fuse}".replace("-std=gnu23", "-std=gnu2x"))
     with_argument = ("-iquote", "-idirafter", "-isystem", "-D", "-I")
     # clang-tidy would hide the findings in a header that is found through -idirafter, as in a system header.
     return ["-iquote" if word == "-idirafter" else word for before, word in zip(["", *words], words)

@@ -369,7 +369,7 @@ commit_all() {
 @test "clang-tidy fails a new source, header or test, and skips exempt files" {
 	local bad='int size(char *text) { return sizeof(sizeof(text)); }'
 	cp "$TESTS/../.clang-tidy" .
-	write_file build/flags "cc -O2 -std=gnu11 -iquote lib -MMD -DVERSION='\"1\"' -Wl,--as-needed 2>said"
+	write_file build/flags "cc -O2 -std=gnu23 -iquote lib -MMD -DVERSION='\"1\"' -Wl,--as-needed 2>said"
 	write_file lib/base/old.h "$bad"
 	write_file lib/base/moved.c "$bad"
 	write_file agents/good.c '#include "base/old.h"' 'const char *version = VERSION;'
