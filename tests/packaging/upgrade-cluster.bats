@@ -96,7 +96,7 @@ nothing_restarted() {
 
 @test "doctor names each conversion, and its commands restart nothing" {
 	for node in $A $B; do
-		[ "$(findings $node)" = "default-io drbd-error-policy drbd-resync-handler failure-timeout migration-limit ups-command watchdog-network" ] ||
+		[ "$(findings $node)" = "default-io drbd-error-policy drbd-resync-handler failure-timeout migration-limit partial-failures ups-command watchdog-network" ] ||
 			fail "$(cat "$STATE/doctor-$node")"
 	done
 	read -ra words < <(sed -n "s/.*fix:  on $A, run: relevo //p" "$STATE/doctor-$A")
@@ -109,6 +109,7 @@ nothing_restarted() {
 		on $node sed -i 's/cache=.none./& io="io_uring"/' /etc/relevo/win-01.xml </dev/null
 		on $node sed -i 's/cache=.none./& io="threads"/' /etc/relevo/web-01.xml </dev/null
 	done
+	relevo health --enable
 	settle
 	for node in $A $B; do
 		[ -z "$(findings $node)" ] || fail "$(cat "$STATE/doctor-$node")"
