@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """random_steps: draws the steps of the soak `operator`. A round has one VM and one host in focus, and only some of the
-commands and faults. So the few steps that interact meet far more often than they would in an even mixture."""
+commands and faults. So the few steps that interact meet far more often than they would in an even mixture. Two of
+three rounds keep one fault on that VM's storage, and try each command that writes to storage, in a random order."""
 from __future__ import annotations
 
 import random
@@ -11,8 +12,11 @@ from sequence import Sequence, remedy_of
 from test_site import BACKUPS, IMAGE, NODES, TEMPLATE
 
 NAMES = {"pair": ("web", "db", "mail"), "pool": ("web", "db", "mail", "dns")}
-STORAGE = {"pair": ("--volume-group=vg",),
-           "pool": ("--volume-group=san", "--volume-group=san", "--folder=/srv/vms", "--volume-group=vg")}
+DRBD, SAN, NFS = "--volume-group=vg", "--volume-group=san", "--folder=/srv/vms"
+STORAGE = {"pair": (DRBD,), "pool": (SAN, SAN, NFS, DRBD)}
+STORAGE_FAULTS = {DRBD: ("replica-fails", "damage"), SAN: tuple(LUNS), NFS: ("unmounted",)}
+STORAGE_VERBS = ("backup", "restore", "snapshot", "rollback", "verify", "replica", "change", "remove", "add", "stop",
+                 "move")
 STEPS_OF_ROUND = 14
 MOST_FAULTS = 2
 IN_FOCUS = 0.7  # the share of steps with the round's VM, and with its host
@@ -29,19 +33,69 @@ class Dice:
         self.random, self.sequence, self.site = random.Random(seed), sequence, sequence.site
         self.names = NAMES[self.site.kind]
         self.focus_vm, self.focus_host = self.names[0], NODES[0]
+        self.is_focused = False  # all commands are about that VM, while it exists
         self.backups = 0
+        self.storage: dict[str, str] = {}  # of each VM, as its last add or restore asked for it
 
     def steps(self) -> Iterator[str]:
         """Without an end. Each step depends on the state that the one before has left."""
         for name, storage in zip(self.names, STORAGE[self.site.kind] * 2):
             yield f"a: relevo {self._add_words(name, storage)} --yes"
+        faults = [(storage, kind) for storage in dict.fromkeys(STORAGE[self.site.kind])
+                  for kind in STORAGE_FAULTS[storage]]
         while True:
-            yield from self._round()
-            yield "mend"
+            for number, fault in enumerate(self.random.sample(faults, len(faults))):
+                yield from filter(None, self._storage_round(*fault))
+                yield "mend"
+                if number % 2:
+                    yield from self._round()
+                    yield "mend"
+
+    def _stored_on(self, storage: str) -> list[str]:
+        return [name for name in self._present() if self.storage.get(name) == storage]
+
+    def _storage_round(self, storage: str, kind: str) -> Iterator[str | None]:
+        """The fault returns if a command has ended it. A command that is impossible now gets another chance."""
+        if not self._stored_on(storage):
+            name = self.random.choice(self._free() or self.names)
+            yield f"a: relevo remove {name} --yes" if name in self._present() else None
+            yield f"a: relevo {self._add_words(name, storage)} --yes"
+        self.focus_vm = self.random.choice(self._stored_on(storage) or self.names)
+        self.is_focused = True
+        yield self._command(["backup"])
+        verbs, postponed = self.random.sample(STORAGE_VERBS, len(STORAGE_VERBS)), []
+        for turn in verbs, postponed:
+            for verb in turn:
+                yield self._storage_fault(kind)
+                can_run = self.focus_vm in self._present() or verb in ("add", "restore")
+                if can_run and (step := self._command([verb])):
+                    yield step
+                elif turn is verbs:
+                    postponed.append(verb)
+            if self.focus_vm not in self._present():
+                yield self._command(["restore"])
+        if self.random.random() < 0.5:
+            yield self._storage_fault(kind)
+            hosts = self.sequence.seen.replicas(self.focus_vm) or self.site.hosts
+            others = [host for host in hosts if host != self.focus_host]
+            yield f"fault blackout {self.random.choice(others)}" if others else None
+        yield "mend"
+        for name in self._stored_on(storage):
+            yield f"{self._console()}: relevo restart {name} {LIMIT} --yes"
+
+    def _storage_fault(self, kind: str) -> str | None:
+        """A host cannot lose the mount or the LUN that a running VM holds."""
+        seen, vm = self.sequence.seen, self.focus_vm
+        is_of_replica = kind in STORAGE_FAULTS[DRBD]
+        hosts = sorted(seen.replicas(vm) if is_of_replica else set(self.site.hosts) - set(seen.places(vm)))
+        if self.sequence.faults.active() or not hosts or vm not in self._present():
+            return None
+        self.focus_host = self.random.choice(hosts)
+        return f"fault {Fault(kind, self.focus_host, vm if is_of_replica else '')}"
 
     def _round(self) -> Iterator[str]:
         self.focus_vm = self.random.choice(self._present() or self.names)
-        self.focus_host = self.random.choice(self.site.hosts)
+        self.focus_host, self.is_focused = self.random.choice(self.site.hosts), False
         verbs = [verb for verb in WEIGHTS if self.random.random() < 0.5] + ["add"]
         for _ in range(STEPS_OF_ROUND):
             draws: list[tuple[Callable[[], str | None], float]] = [
@@ -58,7 +112,12 @@ class Dice:
     def _present(self) -> list[str]:
         return [name for name in self.names if name in self.sequence.seen.services()]
 
+    def _free(self) -> list[str]:
+        return [name for name in self.names if name not in self._present()]
+
     def _vm(self) -> str:
+        if self.is_focused and self.focus_vm in self._present():
+            return self.focus_vm
         return self._pick(self._present() or self.names, self.focus_vm)
 
     def _host(self) -> str:
@@ -107,12 +166,14 @@ class Dice:
         return f"{host}: {interruption}relevo {words} --yes"
 
     def _add_words(self, name: str, storage: str) -> str:
-        source = self.random.choice((f"--import={TEMPLATE}",
+        if name not in self._present():
+            self.storage[name] = storage
+        source = self.random.choice((*[f"--import={TEMPLATE}"] * 3,
                                      f"--image={IMAGE} --memory=64M --vcpus=1 --system=linux2016"))
         return f"add {name} {source} {storage}"
 
     def _add(self) -> str | None:
-        free = [name for name in self.names if name not in self._present()]
+        free = self._free()
         if not free and self.random.random() < 0.9:
             return None
         return self._add_words(self.random.choice(free or self.names), self.random.choice(STORAGE[self.site.kind]))
@@ -135,6 +196,8 @@ class Dice:
         directory = self._pick(complete, in_focus[-1] if in_focus else "")
         name = backups[directory][0]
         storage = "" if name in self._present() else self.random.choice(("", *STORAGE[self.site.kind]))
+        if storage:
+            self.storage[name] = storage
         return f"restore {directory}/{name}-* --replace {storage} {LIMIT}"
 
     def _snapshot(self) -> str:
