@@ -322,9 +322,8 @@ deps-build deps-deb deps-demo deps-check deps-night deps-bench: deps-%:
 deps: deps-check
 
 demo: deps-demo
-	@$(MAKE) --no-print-directory all
-	@tests/lab/guest
-	@tests/lab/uml
+	@echo 'Building relevo and the test hosts'
+	@$(MAKE) --no-print-directory --silent $(parallel) lab-guest lab-uml all
 	@tests/demo/demo --lab $(LAB) $(if $(KEEP),--keep)
 
 # What the test hosts boot: most of the time that takes is a download's, so compilers run beside it.

@@ -69,7 +69,7 @@ demo() { # EXPRESSION of tests/demo/watchdog.py
 }
 
 # bats test_tags=night
-@test "the demo has the fencing and the timeouts that relevo join --watchdog writes" {
+@test "the soak sites has the fencing and the timeouts that relevo join --watchdog writes" {
 	printf 'totem {\nversion: 2\n}\nquorum {\nprovider: corosync_votequorum\n}\n' >/etc/corosync/corosync.conf
 	printf 'nodelist {\nnode {\nnodeid: 1\nname: a\nring0_addr: 127.0.0.1\n}\n}\n' >>/etc/corosync/corosync.conf
 	# shellcheck disable=SC2086 # a list of words

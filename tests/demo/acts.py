@@ -6,20 +6,21 @@ from pathlib import Path
 
 import pacemaker
 from sites import Sites, other
-from sites_files import ADDRESSES, ARBITRATOR, DISKS, GUESTS, HOMES, THROUGH
+from sites_files import ADDRESSES, ARBITRATOR, GUESTS, HOMES, THROUGH
 
 NAMES = {  # in the order in which they are played
     "power_cut": "site a loses power",
     "rejoin": "site a has power again: it rejoins, and DRBD resynchronises",
     "live_move": "failback: the virtual IP and g1 return to site a while clients download",
     "network_pause": "the whole network pauses for 4 s, as when a switch fails over",
-    "ring_cut": "the Corosync link between the sites fails; the quorum node reaches both",
     "replication_cut": "the replication link fails",
+    "ring_cut": "both links between the sites fail; the quorum node reaches both sites",
+    "uplink_cut": "the uplink of the site with both VMs is pulled, and its host stays up",
     "site_lost": "all of site a is lost, including its BMC",
 }
 CUT = "power cut"
 SLOWEST = 120  # seconds: a guest that boots, or a mirror that catches up
-MORE_RECORDS = 5
+MORE_RECORDS = 3
 NETWORK_PAUSE_S = 4  # what relevo join promises
 # Of tests/lab/uml. Without it the nodes have a kernel that cannot pass open connections on: they are only counted.
 NEWER_KERNEL = Path(__file__).resolve().parents[2] / "build/uml"
@@ -37,8 +38,7 @@ class Acts(Sites):
     def play(self, name, figures):
         """One act; `figures` keeps what was measured, also of one that fails."""
         self.step(f"act {list(self.names).index(name) + 1} of {len(self.names)}: {self.names[name]}")
-        if name == "site_lost":  # so that each site has a guest
-            self.move_all_home()
+        self.prepare_act(name)
         places = self.places()
         self.begin()
         acked, lost, first = self.ledger.acked(), len(self.ledger.lost), len(self.events)
@@ -67,6 +67,9 @@ class Acts(Sites):
         figures["ok"] &= not figures["records_lost"] and not figures["double_primary"]
         self.say(figures)
 
+    def prepare_act(self, name: str) -> None:
+        """What is done here counts for no act."""
+
     def measure(self, figures):
         for guest in GUESTS:
             figures[f"{THROUGH[guest]}_outage_s"] = self.outage(guest, "icmp", self.zero)
@@ -77,11 +80,8 @@ class Acts(Sites):
     def say(self, figures):
         silent = ", ".join(f"{name} {figures[f'{name}_outage_s']:.1f} s"
                            for name in (*ADDRESSES, *GUESTS))
-        self.screen.say(f"  the client: longest downtime of {silent}\n"
-                        f"  moved: {'; '.join(figures['moves']) or 'nothing'}\n"
-                        f"  records: {figures['records_acked']} acknowledged, "
-                        f"{figures['records_lost']} lost; two primaries at once: "
-                        f"{figures['double_primary']} times")
+        self.screen.say(f"  moved: {'; '.join(figures['moves']) or 'nothing'}\n"
+                        f"  longest downtime: {silent}")
 
     @staticmethod
     def actions(events):
@@ -118,8 +118,6 @@ class Acts(Sites):
 
     def count_survivor_pause(self) -> None:
         self.counted = {"survivor_pause_s": self.write_pause("g3", self.zero)}
-        self.screen.say(f"  the disk of g3, at site b, was suspended for "
-                        f"{self.counted['survivor_pause_s']:.1f} s")
 
     # -- the acts ----------------------------------------------------------------------------
 
@@ -148,12 +146,6 @@ class Acts(Sites):
         self.wait(lambda: self.places()[thing] == home, SLOWEST, f"{thing} at site {home}")
         self.take_back(thing)
 
-    def move_all_home(self) -> None:
-        for thing, place in self.places().items():
-            if place != HOMES[thing]:
-                self.move_home(thing)
-        self.await_whole(SLOWEST)
-
     def live_move(self):
         boots, windows, first = self.boots(), len(self.primaries.windows), len(self.events)
         downloads = self.watch_connections(lambda: [self.move_home(thing)
@@ -168,7 +160,7 @@ class Acts(Sites):
                 "window_was_open": len(self.primaries.windows) == windows + 1,
                 "mirrors_were_left_alone": not [
                     action for action in self.actions(self.events[first:])
-                    if action["resource"] in DISKS]}
+                    if action["agent"] == "relevo:mirror"]}
 
     def network_pause(self) -> dict[str, bool]:
         boots, places = self.boots(), self.places()
@@ -186,17 +178,18 @@ class Acts(Sites):
 
     def ring_cut(self):
         boots = self.boots()
-        self.lab.lose("a,b", 100, "ring")
+        self.lab.lose("a,b", 100)
         self.event("c", "cut", "a and b cannot reach each other")
         self.wait(self.without_power, 60, "one of the sites is fenced", every=0.2)
         loser = self.without_power()[0]
         self.event(loser, "off", f"site {loser} is off")
         self.lose_services(loser)
-        self.wait(lambda: self.all_at(other(loser)), SLOWEST, "all served by one site")
+        self.wait(lambda: self.bmcs.has_switched_on(loser), 60, "the end of the fencing", every=0.2)
         stayed = [guest for guest, site in GUESTS.items() if site == other(loser)]
         is_only_one = self.without_power() == [loser]
-        self.lab.lose("a,b", 0, "ring")
+        self.lab.lose("a,b", 0)
         self.power_on(loser)
+        self.wait(lambda: self.all_at(other(loser)), SLOWEST, "all served by one site")
         self.await_whole(SLOWEST)
         return {"one_site_fenced": is_only_one and not self.without_power(),
                 "other_guest_ran_on": all(self.boots()[guest] == boots[guest]
@@ -216,6 +209,16 @@ class Acts(Sites):
         self.await_whole(SLOWEST)
         return {"guests_ran_on": self.boots() == boots,
                 "nobody_fenced": not self.switched_off(since)}
+
+    def uplink_cut(self) -> dict[str, bool]:
+        boots, since, site = self.boots(), time.time(), self.places()["g1"]
+        self.lab.cut(site, "ring")
+        self.event(site, "cut", "the uplink is unplugged")
+        self.wait(lambda: self.all_at(other(site)), SLOWEST, "all served by the other site")
+        self.lab.heal(site, "ring")
+        self.event(site, "healed", "the uplink is plugged in again")
+        self.records_go_on()
+        return {"guests_ran_on": self.boots() == boots, "nobody_fenced": not self.switched_off(since)}
 
     def site_lost(self) -> dict[str, bool]:
         boots = self.boots()
@@ -240,10 +243,13 @@ class Acts(Sites):
         self.power_on("a")
 
     def show_log(self) -> list[str]:
-        self.step("relevo log tells what has happened")
-        lines = self.tell("b", "relevo", "log", "--timeout=60s").splitlines()
-        self.screen.say("\n".join(lines))
-        return lines
+        """Shows the log of the last act, and returns that of all acts."""
+        self.step("relevo log tells what has happened in the last act")
+        self.screen.say(self.log_since(self.played[-1][1]).rstrip())
+        return self.log_since(self.played[0][1]).splitlines()
+
+    def log_since(self, moment: float) -> str:
+        return self.tell("b", "relevo", "log", f"--since=@{moment:.0f}", "--timeout=60s")
 
 
 def play(acts, figures):

@@ -16,13 +16,15 @@ SCREEN_LINES = 50
 STORY = (  # what relevo log must tell of the acts, in this order
     "a is lost", "a was fenced", r"g1 failed over from a to b, \d+ s after", "a is back",
     "g1 migrated live from b to a",
-    "[ab] is lost", "[ab] was fenced", r"g[13] failed over from [ab] to [ab], \d+ s after", "[ab] is back",
     "DRBD .* has lost its peer", "DRBD .* no longer reports a problem",
+    "[ab] is lost", "[ab] was fenced", r"g[13] failed over from [ab] to [ab], \d+ s after", "[ab] is back",
+    "[ab] has a fault: its uplink", "g1 migrated live from [ab] to [ab]",
     "a is lost", "a was fenced", r"g1 failed over from a to b, \d+ s after")
 
 
 def empty(token_ms):
-    report = {"ok": False, "error": None, "token_ms": token_ms, "wall_s": None, "log": []}
+    report = {"ok": False, "error": None, "token_ms": token_ms, "wall_s": None, "log": [],
+              "commands": [], "events": []}
     report.update(dict.fromkeys((*LIMITS, "live_move_gap_s", *SUMS, *COUNTED)))
     for act in NAMES:
         report[f"{act}_ok"] = False
@@ -80,7 +82,7 @@ def seconds(value):
 
 
 def table(report):
-    """An act a row, then each action of an agent by act."""
+    """A row for each act."""
     names = (*ADDRESSES, *GUESTS)
     lines = [f"  {'longest downtime':<18}" + "".join(f"{name:>9}" for name in names)
              + "    acked  lost  took"]
@@ -90,8 +92,4 @@ def table(report):
         silent = "".join(f"{seconds(report.get(f'{act}_{name}_outage_s')):>9}" for name in names)
         lines.append(f"  {act:<18}{silent}{report[f'{act}_records_acked']:>9}"
                      f"{report[f'{act}_records_lost']:>6}  {seconds(report[f'{act}_seconds'])}")
-    for act in NAMES:
-        for action in report[f"{act}_actions"] or ():
-            lines.append(f"  {act:<18}{action['node']}  {action['resource']:<9}"
-                         f"{action['agent']:<16} {action['action']:<13}{action['ms']:>7} ms")
     return "\n".join(lines)

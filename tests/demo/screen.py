@@ -57,6 +57,17 @@ class Screen:
         self.erase()
 
 
+class BriefScreen(Screen):
+    """Leaves the events to the report, and draws the picture only on a terminal."""
+
+    def event(self, t: float, node: str, words: str) -> None:
+        pass
+
+    def picture(self, t: float, sites: dict[str, str], view: dict[str, str]) -> None:
+        if self.live:
+            super().picture(t, sites, view)
+
+
 def arrow(sites):
     """Points at the site that has the service, or at both."""
     left, right = (sites[name] not in ("stands by", "no power", "boots") for name in sorted(sites))

@@ -41,6 +41,7 @@ def other(site):
 
 class Sites:
     protocol = "C"  # of the mirrors
+    balancers: tuple[str, ...] = ("balancer",)
 
     def __init__(self, lab, screen, begun):
         self.lab, self.screen, self.begun = lab, screen, begun
@@ -48,7 +49,7 @@ class Sites:
         self.clients, self.watch, self.primaries = {}, None, None
         self.ledger, self.taken = Ledger(GUESTS), dict.fromkeys(GUESTS, 0)
         self.step_name, self.zero = "start", begun
-        self.events, self.booting = [], set()
+        self.events, self.commands, self.booting = [], [], set()
         self.bmcs = watchdog.Bmcs(lab)  # they run only in a lab with sbd
         self.place = {}  # guest or address: site, as the logs tell
 
@@ -142,10 +143,19 @@ class Sites:
     def status(self):
         return pacemaker.ask_xml(self.lab, ARBITRATOR, ["crm_mon", "-1"])
 
+    @staticmethod
+    def resource(name: str) -> str:
+        """Of a guest or an address, in the CIB."""
+        return name
+
+    def disk(self, guest: str, is_primary: bool) -> str:
+        """Below /dev. DRBD lets only a primary be read."""
+        return f"drbd{guest[1:]}" if is_primary else DISKS[f"r{guest[1:]}"]
+
     def places(self):
         """Where the cluster has guests and addresses."""
         status = self.status()
-        return {name: "+".join(pacemaker.active_on(status, name)) or None
+        return {name: "+".join(pacemaker.active_on(status, self.resource(name))) or None
                 for name in (*GUESTS, *ADDRESSES)}
 
     def serves(self, guest):
@@ -175,10 +185,10 @@ class Sites:
         status = self.status()
         if len(pacemaker.members(status)) != 3:
             return "a member"
-        if sorted(pacemaker.active_on(status, "balancer")) != list(SITES):
+        if any(pacemaker.active_on(status, balancer) != list(SITES) for balancer in self.balancers):
             return "a balancer on each site"
         for name in (*GUESTS, *ADDRESSES):
-            if len(pacemaker.active_on(status, name)) != 1:
+            if len(pacemaker.active_on(status, self.resource(name))) != 1:
                 return f"{name} at one site"
         if not pacemaker.replicas_are_ready(self.lab, ARBITRATOR):
             return "replicas that are ready for a failover"
@@ -214,7 +224,7 @@ class Sites:
             line = self.mirrors(site).get(f"r{number}", "")
             if "ds:UpToDate" not in line:
                 continue
-            disk = f"drbd{number}" if "ro:Primary" in line else DISKS[f"r{number}"]
+            disk = self.disk(guest, "ro:Primary" in line)
             must = self.ledger.copy(guest)
             done = self.lab.run(site, ["dd", f"if=/dev/{disk}", "bs=1M", "iflag=direct",
                                        "status=none"], timeout=120, capture_output=True,
@@ -323,12 +333,18 @@ class Sites:
         self.lab.wait_online()
         for site in SITES:
             self.start_ringd(site)
-        self.watch = Watch({node: self.lab.log_dir(node) for node in (*SITES, ARBITRATOR)},
-                           sites_files.AGENTS)
-        self.watch.poll()  # what was before is not shown
         self.step("the cluster's configuration is loaded: two DRBD resources, VMs, virtual IPs")
-        self.begin()
+        self.follow_logs(sites_files.AGENTS)
         self.load_configuration(sites_files.cluster(self.lab))
+        self.await_clients()
+
+    def follow_logs(self, agents: dict[str, str]) -> None:
+        self.watch = Watch({node: self.lab.log_dir(node) for node in (*SITES, ARBITRATOR)}, agents)
+        self.watch.poll()  # what was before is not shown
+        self.begin()
+
+    def await_clients(self) -> None:
+        """Starts the clients, and waits until each is served by its own site."""
         self.primaries = Primaries(self.lab, SITES)
         for guest in GUESTS:
             address = sites_files.address(self.lab, ADDRESSES[THROUGH[guest]])

@@ -13,6 +13,7 @@ import secrets
 import guest
 import watchdog
 import wire
+from lab import Lab
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 EXAMPLE = os.path.join(HERE, "../../docs/examples/active-active")
@@ -92,6 +93,10 @@ def uuid(name):
     return f"7d2f6c11-9a0b-4b7e-8c52-3a5d8c1a7b0{name[1:]}"
 
 
+def guest_address(lab: Lab, name: str) -> str:
+    return address(lab, 150 + int(name[1:]))
+
+
 def domain(lab, name, site, stamped=None):
     """A guest's XML, on its mirror or a file. Which site booted it is in its page."""
     folder = os.path.join(os.path.dirname(lab.stage), "guest")
@@ -99,7 +104,7 @@ def domain(lab, name, site, stamped=None):
         raise FileNotFoundError(f"no guest in {folder} (tests/lab/guest builds it)")
     number = int(name[1:])
     return guest.guest_xml(
-        name, uuid(name), f"{address(lab, 150 + number)}/24",
+        name, uuid(name), f"{guest_address(lab, name)}/24",
         f"52:54:00:00:02:9{number}", os.path.join(folder, "vmlinuz"),
         os.path.join(folder, "initrd"), site, [] if stamped else [f"/dev/drbd{number}"],
         stamped=stamped, writes=True, pause=PAUSE_S, moves=True)

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The fencing of the demo: a BMC for each node, then its watchdog. These are the settings that
-`relevo join --watchdog` writes; tests/command/relevo-watchdog.bats compares them."""
+"""The BMCs of the demo, and the fencing of the soak `sites`: a BMC for each node, then its watchdog. These are the
+settings that `relevo join --watchdog` writes; tests/command/relevo-watchdog.bats compares them."""
 from __future__ import annotations
 
 import math

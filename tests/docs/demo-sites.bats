@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # lab: uml
 # night: two sites, as make demo has them
-# demo-sites: two active sites, as `make demo` has them: the parts that only calculate, then the first
-# three acts, as `make soak ONLY=cuts` plays them.
+# minutes: 40
+# demo-sites: two active sites, as `make demo` has them: the parts that only calculate, then the demo
+# itself, and the checks of `make soak ONLY=sites`.
 load ../support/node.bash
 
 demo=$TESTS/demo
@@ -85,23 +86,23 @@ print(report['ok'], report['records_acked'], report['records_lost'],
 	run -0 python "
 from acts_report import log_shortcomings
 cut = ['a is lost', 'a was fenced by c', 'g1 failed over from a to b, 6 s after the loss']
-story = [*cut, 'a is back', 'g1 migrated live from b to a', *cut, 'a is back',
-         'DRBD r1 has lost its peer on a', 'DRBD r1 no longer reports a problem', *cut]
+story = [*cut, 'a is back', 'g1 migrated live from b to a',
+         'DRBD g1 has lost its peer on a', 'DRBD g1 no longer reports a problem', *cut, 'a is back',
+         'a has a fault: its uplink eth0 has no carrier', 'g1 migrated live from a to b', *cut]
 for events in (story, story[:-1], [story[1], story[0], *story[2:]], story * 4):
     print(len(log_shortcomings([f'2027-01-01 15:13:24  {event}' for event in events])), end=' ')"
 	[ "$output" = "0 1 1 1 " ]
 }
 
-@test "site a loses its power, comes back, and gets its guest back live: no record is lost" {
-	local report=$BATS_TEST_TMPDIR/report.json
-	timeout 1000 "$TESTS/soak/cuts" --name sitesonce \
-		--state "$BATS_TEST_TMPDIR/state" soak 1 0 "$report" || true # late is no failure here
+@test "the demo builds its cluster with relevo, plays all acts without a lost record, and prints about two screens" {
+	run -0 "$demo/demo" --lab uml --name sitesonce --out "$BATS_TEST_TMPDIR"
+	((${#lines[@]} <= 100))
 	run -0 python "
 import json
-report = json.load(open('$report'))
-print(report['runs'], report['failed'], report['error'], report['records_lost'],
-      report['double_primary'], report['records_acked'] > 0)"
-	[ "$output" = "1 0 None 0 0 True" ] || fail "$(tail -n 60 "$BATS_TEST_TMPDIR/cuts.log")"
+report = json.load(open('$BATS_TEST_TMPDIR/report.json'))
+print(report['uplink_cut_ok'], report['records_lost'], report['double_primary'], report['records_acked'] > 0,
+      *sorted({command['command'].split()[1] for command in report['commands']}))"
+	[ "$output" = "True 0 0 True add join move serve" ]
 }
 
 @test "the hour of faults notices each promise that is broken behind the sites' backs" {

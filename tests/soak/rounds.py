@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """rounds: acts with two active sites in one lab, again and again, and a report of them. A round has
-failed if an acknowledged record is lost, a mirror was primary twice, or what an act proves is not so;
-it is late if the client waited longer than it may. Verb of each such program:
+failed if an acknowledged record is lost, a mirror was primary twice, or what an act proves is not so.
+Verb of each such program:
     soak N MINUTES REPORT   the lab, N rounds (or for MINUTES, if not 0), and a report in JSON; what
                             the cluster did is in `NAME.log` beside it"""
 import argparse
@@ -28,7 +28,6 @@ class Story:
     """What is played: a kind of Acts, its rounds, and what of them goes into the report."""
     name, network = None, None
     acts = None
-    with_watchdog = False
     figures = ()  # (act, figure)
 
     def begin(self, seed):
@@ -38,10 +37,6 @@ class Story:
     def round(self):
         """The names of the next round's acts."""
         raise NotImplementedError
-
-    def late(self, found):
-        """What took longer than it may, in words."""
-        return ()
 
 
 def play(acts, names):
@@ -68,12 +63,12 @@ def spread(rounds, act, figure):
             f"{name}_median_s": round(statistics.median(values), 3), f"{name}_max_s": max(values)}
 
 
-def sum_up(story, rounds, failed, slow, error):
+def sum_up(story, rounds, failed, error):
     def total(figure):
         return sum(act.get(figure, 0) for found in rounds for act in found.values())
 
-    report = {"ok": bool(rounds) and not failed and not slow and not error, "only": story.name,
-              "runs": len(rounds), "failed": failed, "late": slow, "error": error}
+    report = {"ok": bool(rounds) and not failed and not error, "only": story.name,
+              "runs": len(rounds), "failed": failed, "error": error}
     report.update((figure, total(figure)) for figure in acts_report.SUMS)
     for act, figure in story.figures:
         report.update(spread(rounds, act, figure))
@@ -82,13 +77,13 @@ def sum_up(story, rounds, failed, slow, error):
 
 def soak(story, options, count, minutes, path):
     """The whole of it, with a report."""
-    rounds, failed, slow, error = [], 0, 0, None
+    rounds, failed, error = [], 0, None
     Path(path).parent.mkdir(parents=True, exist_ok=True)
     end = time.monotonic() + float(minutes) * 60 if float(minutes) else None
     drawn = story.begin(options.seed)
     with open(Path(path).with_name(f"{story.name}.log"), "w") as log:
         lab = make_lab(name=options.name, state=options.state, network=options.network,
-                       token_ms=TOKEN_MS, disk_mib=DISK_MIB, with_watchdog=story.with_watchdog)
+                       token_ms=TOKEN_MS, disk_mib=DISK_MIB)
         acts, goes_on = story.acts(lab, Screen(log), time.time()), True
         try:
             acts.set_up()
@@ -96,16 +91,14 @@ def soak(story, options, count, minutes, path):
                 found, wrong, goes_on = play(acts, story.round())
                 rounds.append(found)
                 failed += bool(wrong)
-                waited = list(story.late(found))
-                slow += bool(waited)
-                said = "; ".join([*wrong, *waited]) or ", ".join(
+                said = "; ".join(wrong) or ", ".join(
                     f"{act} {figures['seconds']} s" for act, figures in found.items())
                 print(f"{len(rounds)}: {said}", flush=True)
         except FAILURES as why:
             error = f"'{acts.step_name}': {why}"
         finally:
             acts.close()
-            report = {**sum_up(story, rounds, failed, slow, error), **drawn}
+            report = {**sum_up(story, rounds, failed, error), **drawn}
             Path(path).write_text(json.dumps(report, indent="\t") + "\n")
     print(json.dumps(report, indent="\t"))
     return report["ok"]
