@@ -323,7 +323,7 @@ deps: deps-check
 
 demo: deps-demo
 	@echo 'Building relevo and the test hosts'
-	@$(MAKE) --no-print-directory --silent $(parallel) lab-guest lab-uml all
+	@$(MAKE) --no-print-directory $(parallel) COMMON_PCH=$(filter cc gcc,$(CC)) lab-guest lab-uml all >/dev/null
 	@tests/demo/demo --lab $(LAB) $(if $(KEEP),--keep)
 
 # What the test hosts boot: most of the time that takes is a download's, so compilers run beside it.

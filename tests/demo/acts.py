@@ -11,11 +11,12 @@ from sites_files import ADDRESSES, ARBITRATOR, GUESTS, HOMES, THROUGH
 NAMES = {  # in the order in which they are played
     "power_cut": "site a loses power",
     "rejoin": "site a has power again: it rejoins, and DRBD resynchronises",
-    "live_move": "failback: the virtual IP and g1 return to site a while clients download",
+    "uplink_cut": "the uplink of site b is pulled, and its host stays up",
+    # These two fill the minute for which a host that had a fault gets no services.
     "network_pause": "the whole network pauses for 4 s, as when a switch fails over",
     "replication_cut": "the replication link fails",
+    "live_move": "failback: the virtual IP and g3 return to site b while clients download",
     "ring_cut": "both links between the sites fail; the quorum node reaches both sites",
-    "uplink_cut": "the uplink of the site with both VMs is pulled, and its host stays up",
     "site_lost": "all of site a is lost, including its BMC",
 }
 CUT = "power cut"
@@ -149,14 +150,14 @@ class Acts(Sites):
     def live_move(self):
         boots, windows, first = self.boots(), len(self.primaries.windows), len(self.events)
         downloads = self.watch_connections(lambda: [self.move_home(thing)
-                                                    for thing in ("vip1", "g1")])
+                                                    for thing in ("vip2", "g3")])
         self.records_go_on()
         self.await_whole(SLOWEST)
         self.counted = {"bytes_wrong": sum(broken["wrong"] for broken in downloads.broken),
                         "connections_cut": len(downloads.broken),
                         "connections_ended": downloads.ended}
         kept = {"no_connection_cut": not downloads.broken and downloads.ended > 0} if NEWER_KERNEL.exists() else {}
-        return {**kept, "guests_ran_on": self.boots() == boots, "guest_moved": self.places()["g1"] == "a",
+        return {**kept, "guests_ran_on": self.boots() == boots, "guest_moved": self.places()["g3"] == "b",
                 "window_was_open": len(self.primaries.windows) == windows + 1,
                 "mirrors_were_left_alone": not [
                     action for action in self.actions(self.events[first:])
@@ -211,12 +212,12 @@ class Acts(Sites):
                 "nobody_fenced": not self.switched_off(since)}
 
     def uplink_cut(self) -> dict[str, bool]:
-        boots, since, site = self.boots(), time.time(), self.places()["g1"]
-        self.lab.cut(site, "ring")
-        self.event(site, "cut", "the uplink is unplugged")
-        self.wait(lambda: self.all_at(other(site)), SLOWEST, "all served by the other site")
-        self.lab.heal(site, "ring")
-        self.event(site, "healed", "the uplink is plugged in again")
+        boots, since = self.boots(), time.time()
+        self.lab.cut("b", "ring")
+        self.event("b", "cut", "the uplink is unplugged")
+        self.wait(lambda: self.all_at("a"), SLOWEST, "all served by site a")
+        self.lab.heal("b", "ring")
+        self.event("b", "healed", "the uplink is plugged in again")
         self.records_go_on()
         return {"guests_ran_on": self.boots() == boots, "nobody_fenced": not self.switched_off(since)}
 

@@ -12,13 +12,12 @@ FIGURES = ("vip_outage_s", "domain_outage_s", "records_acked", "records_lost", "
 COUNTED = ("live_move_bytes_wrong", "live_move_connections_cut", "live_move_connections_ended",
            "power_cut_survivor_pause_s", "site_lost_survivor_pause_s", "network_pause_s")
 SUMS = ("records_acked", "records_lost", "double_primary")
-SCREEN_LINES = 50
+SCREEN_LINES = 70  # of a tall terminal
 STORY = (  # what relevo log must tell of the acts, in this order
     "a is lost", "a was fenced", r"g1 failed over from a to b, \d+ s after", "a is back",
-    "g1 migrated live from b to a",
-    "DRBD .* has lost its peer", "DRBD .* no longer reports a problem",
+    "b has a fault: its uplink", "g1 migrated live from b to a",
+    "DRBD .* has lost its peer", "DRBD .* no longer reports a problem", "g3 migrated live from a to b",
     "[ab] is lost", "[ab] was fenced", r"g[13] failed over from [ab] to [ab], \d+ s after", "[ab] is back",
-    "[ab] has a fault: its uplink", "g1 migrated live from [ab] to [ab]",
     "a is lost", "a was fenced", r"g1 failed over from a to b, \d+ s after")
 
 
@@ -41,7 +40,7 @@ def merge(report, figures):
         report[figure] = sum(values) if values else None
     report["vip_outage_s"] = report["power_cut_vip_outage_s"]
     report["domain_outage_s"] = report["power_cut_domain_outage_s"]
-    report["live_move_gap_s"] = figures.get("live_move", {}).get("g1_outage_s")
+    report["live_move_gap_s"] = figures.get("live_move", {}).get("g3_outage_s")
 
 
 def log_shortcomings(lines: list[str]) -> list[str]:

@@ -72,8 +72,10 @@ class JoinedSites(Acts):
         """`relevo move` leaves no constraint."""
 
     def prepare_act(self, name: str) -> None:
-        if name == "site_lost":  # so that each site has a VM
-            self.wait(lambda: "uplink" not in self.says("a", "relevo status || true"), SLOWEST, "the end of the fault")
+        if name == "live_move":
+            self.wait(lambda: "relevo-health-" not in self.tell(ARBITRATOR, "cibadmin", "--query", "--scope", "constraints"),
+                      SLOWEST, "the end of the wait after the fault of site b")
+        elif name == "site_lost":  # so that each site has a VM
             self.relevo("a", "move --home")
             self.await_whole(SLOWEST)
 
