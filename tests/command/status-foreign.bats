@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # in: node
 # status-foreign: what status says of settings and states that clusters from relevo join do not have.
-# shellcheck disable=SC2030,SC2031 # each test has its own HISTORY
+# shellcheck disable=SC2030,SC2031,SC2034 # each test has its own HISTORY, which the loaded file reads
 load ../support/replicas.bash
 
 @test "a host that is unfenced keeps its VMs in the forecast for another host" {

@@ -14,7 +14,7 @@ setup_file() {
 	mkdir -p "$MADE/nothing/usr"
 	MEMORY=1600 set_up_hosts "$LAB_NAME" 400 --stage "$MADE/nothing"
 	for node in $A $B $C; do
-		install_on $node old
+		install_on "$node" old
 	done
 	lab run client setsid -f /usr/bin/python3 "$TESTS/support/receivers.py" $NETWORK.200 /var/log \
 		</dev/null >"$STATE/receivers.log" 2>&1 3>&- 4>&-

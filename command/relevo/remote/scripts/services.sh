@@ -115,7 +115,7 @@ relevo_host_uuid() (
 relevo_separate_host_uuid() (
 	own=$1 uuid=$(relevo_host_uuid "$1")
 	for uri; do
-		[ -n "$uuid" ] && [ "$uri" != "$own" ] && [ "$(relevo_host_uuid "$uri")" = "$uuid" ] || continue
+		if [ -z "$uuid" ] || [ "$uri" = "$own" ] || [ "$(relevo_host_uuid "$uri")" != "$uuid" ]; then continue; fi
 		sed -i -e "\$a host_uuid = \"$(cat /proc/sys/kernel/random/uuid)\"" -e '/^[[:space:]]*host_uuid[[:space:]]*=/d' /etc/libvirt/libvirtd.conf
 		systemctl restart libvirtd
 		[ "$(relevo_host_uuid "$own")" != "$uuid" ] ||
