@@ -16,7 +16,7 @@ setup_file() {
 	for node in $A $B $C; do
 		install_on "$node" old
 	done
-	lab run client setsid -f /usr/bin/python3 "$TESTS/support/receivers.py" $NETWORK.200 /var/log \
+	lab run client setsid -f /usr/bin/python3 "$TESTS/support/receivers.py" "$NETWORK.200" /var/log \
 		</dev/null >"$STATE/receivers.log" 2>&1 3>&- 4>&-
 	until_true 30 test -e "$STATE/log/client/ready"
 }
@@ -37,7 +37,7 @@ install_on() { # NODE old|new
 # The names of the checks with a finding or a hint, except those that a new test cluster has too.
 # The whole report is in $STATE/doctor-NODE.
 findings() { # NODE
-	on "$1" relevo doctor --skip=clock,fence-test,softdog $SLOW </dev/null >"$STATE/doctor-$1" || true
+	on "$1" relevo doctor --skip=clock,fence-test,softdog "$SLOW" </dev/null >"$STATE/doctor-$1" || true
 	grep -q "were checked on" "$STATE/doctor-$1" || echo no-report
 	sed -n 's/^[a-z]* (\([a-z-]*\)): .*/\1/p' "$STATE/doctor-$1" | sort -u | xargs
 }
