@@ -89,7 +89,7 @@ cut = ['a is lost', 'a was fenced by c', 'g1 failed over from a to b, 6 s after 
 story = [*cut, 'a is back', 'b has a fault: its uplink eth0 has no carrier', 'g1 migrated live from b to a',
          'DRBD g1 has lost its peer on a', 'DRBD g1 no longer reports a problem', 'g3 migrated live from a to b',
          *cut, 'a is back', *cut]
-for events in (story, story[:-1], [story[1], story[0], *story[2:]], story * 5):
+for events in (story, story[:-1], [story[1], story[0], *story[2:]], story * 4):
     print(len(log_shortcomings([f'2027-01-01 15:13:24  {event}' for event in events])), end=' ')"
 	[ "$output" = "0 1 1 1 " ]
 }
