@@ -109,6 +109,15 @@ nothing_restarted() {
 		on $node sed -i 's/cache=.none./& io="io_uring"/' /etc/relevo/win-01.xml </dev/null
 		on $node sed -i 's/cache=.none./& io="threads"/' /etc/relevo/web-01.xml </dev/null
 	done
+	# The conversion has restarted Pacemaker, which has forgotten what the agent can change in a running VM.
+	run -2 relevo health --enable
+	[[ $output == *live-migrate* ]] || fail "$output"
+	hold_firmware 1
+	for node in $A $B; do
+		HOST=$node relevo drain $node
+		HOST=$node relevo drain $node --end
+	done
+	hold_firmware 0
 	relevo health --enable
 	settle
 	for node in $A $B; do
