@@ -431,7 +431,7 @@ copied_vm() { # NAME DIRECTORY
 	grep "'nfs6' cannot run on 'h3'.*local file system" said
 	grep "'lun' cannot run on 'h4'.*another UUID" said
 	is "$(xargs <enabled)" "h3 h5"
-	is "$(grep -c '^h5' calls) $(grep -c 'cibadmin --modify' calls)" "1 6"
+	is "$(grep -c '^h5' calls) $(grep -c 'cibadmin --modify' calls)" "1 9" # three record a new host as stopped
 }
 
 # bats test_tags=night
