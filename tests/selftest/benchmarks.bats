@@ -86,3 +86,7 @@ reports() { # BENCHMARK KEY...
 @test "disk" {
 	reports disk disk_random_speedup disk_sequential_speedup
 }
+
+@test "snapshot" {
+	reports snapshot snapshot_scattered_first_written_ratio snapshot_sequential_first_time_ratio
+}
