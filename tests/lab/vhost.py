@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """vhost: stands between a kernel and the server of its disk, and passes on what they say to each
-other by vhost-user (qemu's docs/interop/vhost-user.rst), less one offer of the server's. It also
-tells the kernel again and again to look for requests that have ended."""
+other by vhost-user (qemu's docs/interop/vhost-user.rst), less one offer of the server's, and with
+more of the kernel's memory. It also tells the kernel again and again to look for requests that have
+ended."""
 import array
 import os
 import selectors
@@ -19,6 +20,9 @@ EVENT_IDX = 1 << 29
 # is entered again (Linux 6.1, arch/um/os-Linux/irq.c): under load an interrupt gets lost now and
 # then, and who waits for that of a disk would do so until the disk's next one.
 AGAIN_SECONDS = 0.2
+SET_MEM_TABLE = 5
+REGION = struct.Struct("<QQQQ")  # physical address, size, the kernel's own address, offset in the memory's file
+FIRST_REGION = HEADER.size + 8
 FDS = 8  # at the most with one message
 
 
@@ -45,6 +49,16 @@ def without_offer(message):
         return message
     features, = struct.unpack_from("<Q", message, HEADER.size)
     return message[:HEADER.size] + struct.pack("<Q", features & ~EVENT_IDX)
+
+
+def with_zero_page(message: bytes) -> bytes:
+    """UML does not share the memory of its own image, which includes the page of zeroes. A write from that page, as
+    when a volume with a snapshot is zeroed, would end the server. The memory's file has zeroes in that place."""
+    if HEADER.unpack_from(message)[0] != SET_MEM_TABLE or len(message) < FIRST_REGION + REGION.size:
+        return message
+    physical, size, own, offset = REGION.unpack_from(message, FIRST_REGION)
+    region = REGION.pack(physical - offset, size + offset, own - offset, 0)
+    return message[:FIRST_REGION] + region + message[FIRST_REGION + REGION.size:]
 
 
 def send(peer, message, fds):
@@ -87,6 +101,6 @@ def serve(listener, path):
             if got is None:
                 return
             note_call(*got, calls)
-            send(key.data, without_offer(got[0]), got[1])
+            send(key.data, with_zero_page(without_offer(got[0])), got[1])
         if not ready:
             call_again(calls)

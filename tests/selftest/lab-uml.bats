@@ -165,6 +165,16 @@ inhabitants() {
 	lab run b sh -c 'head -c 4096 /dev/urandom >/dev/vg/kept'
 }
 
+@test "a volume that has a snapshot can be zeroed" {
+	STATE=$ALONE
+	lab --name labzero --network $ALONE_RING --kind uml --nodes a --no-cluster --disks 1 --volumes up
+	lab run a timeout -s KILL 20 sh -ec 'lvcreate --yes --size 4M --name origin vg
+		head -c 1M /dev/urandom | dd of=/dev/vg/origin conv=fsync
+		lvcreate --yes --snapshot --size 4M --name copy vg/origin
+		blkdiscard --zeroout --length 1M /dev/vg/origin
+		dd if=/dev/vg/origin iflag=direct bs=1M count=1 | cmp -n 1M - /dev/zero'
+}
+
 # Its kernel loses one of a disk's interrupts now and then, and what waits for that would for ever.
 @test "a kernel hears of its disks without end, though nobody uses them" {
 	interrupts() { # DISK
