@@ -195,7 +195,8 @@ class Dice:
         in_focus = [directory for directory in complete if backups[directory][0] == self.focus_vm]
         directory = self._pick(complete, in_focus[-1] if in_focus else "")
         name = backups[directory][0]
-        storage = "" if name in self._present() else self.random.choice(("", *STORAGE[self.site.kind]))
+        places = [self.storage[name]] if self.is_focused else STORAGE[self.site.kind]
+        storage = "" if name in self._present() else self.random.choice(("", *places))
         if storage:
             self.storage[name] = storage
         return f"restore {directory}/{name}-* --replace {storage} {LIMIT}"
