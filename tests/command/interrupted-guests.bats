@@ -123,6 +123,17 @@ count_in_definition() { # ELEMENT
 	refused 'there is a guest' add shop --image=system.qcow2 --folder="$WORK/shared"
 }
 
+@test "a new VM ends the unfinished restore of an earlier VM of its name" {
+	with_quorum
+	record vm.shop.restore '1 host=kvm-01 subject=shop word=restore word=/backups/shop-1 word=--replace'
+	run -1 relevo status
+	has "$output" '! shop: relevo restore has not finished'
+	until grep -q '<primitive' cib.xml; do kill_at_next_step "$ADD --no-start"; done
+	grep -q relevo-unfinished-vm.shop.restore cib.xml
+	relevo add shop --image=system.qcow2 --folder="$WORK/shared" --no-start --yes
+	run -1 grep relevo-unfinished cib.xml
+}
+
 # bats test_tags=night
 @test "add and remove are killed at each step, and get Ctrl-C at each step" {
 	with_quorum

@@ -13,6 +13,7 @@
 #include "cli/format.h"
 #include "cli/size_option.h"
 #include "cli/subcommand.h"
+#include "cluster/activities/operation_state.h"
 #include "cluster/cluster_tools.h"
 #include "drbd/drbd.h"
 #include "guest/drbd/new_drbd.h"
@@ -826,6 +827,19 @@ static enum exit_code create_guest(struct add *add)
 	return execute_plan(add);
 }
 
+/* A restore that has not finished before this VM was created was meant for an earlier VM. */
+static void supersede_restore(const struct add *add)
+{
+	static const char note[] = "ends-restore";
+	struct operation *own = add->plan.operation,
+			 *restore = operation_new(add->guest.cib, "vm", add->name, REWRITE_TOPIC);
+
+	if (add->guest.primitive ? words_contain(&own->earlier_notes, note) : restore->is_resumed) {
+		words_add(&own->notes, note);
+		operation_supersede_key(own, restore->key);
+	}
+}
+
 static enum exit_code run_add(char *const operands[])
 {
 	static struct add add;
@@ -851,6 +865,8 @@ static enum exit_code run_add(char *const operands[])
 		/* After the last step of an adoption, remove would delete the original disk. */
 		add.plan.operation->cancel = add_options.adopt ? "" : "remove";
 		operation_warn_of_join(add.guest.cib);
+		if (!add_is_restore())
+			supersede_restore(&add);
 		code = add.guest.primitive ? resume_add(&add) : create_guest(&add);
 	}
 	if (code == EXIT_OK && !add_is_restore()) /* which first writes the disks */
