@@ -8,6 +8,13 @@
 
 #include "cli/message.h"
 
+/* The row of --yes in a table of options. */
+#define YES_OPTION(variable)                                                                       \
+	{                                                                                          \
+		.name = "yes", .letter = 'y', .flag = &(variable), .fallback = "false",            \
+		.summary = "Do not ask for confirmation.",                                         \
+	}
+
 /* Prompts for `word` (NULL: y), unless `yes` is set. Returns EXIT_OK if the user agrees. */
 enum exit_code cli_confirm(bool yes, const char *word, FILE *output);
 

@@ -8,16 +8,12 @@
 #define RELEVO_DISK_REWRITE_H
 
 #include "cli/common.h"
+#include "cli/prompt.h"
 #include "cluster/activities/operation_state.h"
 #include "relocate/target_role.h"
 #include "remote/operation.h"
 
-#define REWRITE_OPTIONS                                                                            \
-	ROLE_FORCE_OPTION, ROLE_LIMIT_OPTION,                                                      \
-	{                                                                                          \
-		.name = "yes", .letter = 'y', .flag = &role_options.yes, .fallback = "false",      \
-		.summary = "Do not ask for confirmation.",                                         \
-	}
+#define REWRITE_OPTIONS ROLE_FORCE_OPTION, ROLE_LIMIT_OPTION, YES_OPTION(role_options.yes)
 
 struct disk_rewrite {
 	const char *resource;

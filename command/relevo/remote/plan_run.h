@@ -5,6 +5,7 @@
 
 #include "base/state.h"
 #include "cli/common.h"
+#include "cli/prompt.h"
 #include "remote/plan.h"
 
 /* The options of each subcommand that has a plan. */
@@ -13,13 +14,7 @@ struct plan_options {
 };
 extern struct plan_options plan_options;
 #define PLAN_OPTIONS                                                                               \
-	{                                                                                          \
-		.name = "yes",                                                                     \
-		.letter = 'y',                                                                     \
-		.flag = &plan_options.yes,                                                         \
-		.fallback = "false",                                                               \
-		.summary = "Do not ask for confirmation.",                                         \
-	},                                                                                         \
+	YES_OPTION(plan_options.yes),                                                              \
 	{                                                                                          \
 		.name = "print", .flag = &plan_options.print, .fallback = "false",                 \
 		.summary = "Dry run: print the commands for each host, and change nothing.",       \

@@ -49,13 +49,7 @@ static const struct param rows[] = {
 		.summary =
 			"Fail back: move the service, or all services, to the node that their location constraints prefer, and clear their failures.",
 	},
-	{
-		.name = "yes",
-		.letter = 'y',
-		.flag = &options.yes,
-		.fallback = "false",
-		.summary = "Do not ask for confirmation.",
-	},
+	YES_OPTION(options.yes),
 	{
 		.name = "limit",
 		.value_name = "TIME",

@@ -2,6 +2,7 @@
 /* relevo drain: moves all services off a node or site for maintenance, and back afterwards. */
 
 #include "cli/common.h"
+#include "cli/prompt.h"
 #include "cli/subcommand.h"
 #include "cluster/session.h"
 #include "ocf/param.h"
@@ -32,13 +33,7 @@ static const struct param rows[] = {
 		.summary =
 			"Shell command that upgrades a host. The default is apt-get, dnf or zypper, keeping modified configuration files.",
 	},
-	{
-		.name = "yes",
-		.letter = 'y',
-		.flag = &drain_options.yes,
-		.fallback = "false",
-		.summary = "Do not ask for confirmation.",
-	},
+	YES_OPTION(drain_options.yes),
 	{
 		.name = "print",
 		.flag = &drain_options.print,

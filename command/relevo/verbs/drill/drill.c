@@ -40,13 +40,7 @@ static struct {
 } options;
 
 static const struct param rows[] = {
-	{
-		.name = "yes",
-		.letter = 'y',
-		.flag = &options.yes,
-		.fallback = "false",
-		.summary = "Do not ask for confirmation.",
-	},
+	YES_OPTION(options.yes),
 	{
 		.name = "really",
 		.flag = &options.really,
