@@ -98,6 +98,13 @@ static void print_help(FILE *to)
 	fputs("\nrelevo SUBCOMMAND --help describes a subcommand, with examples.\n", to);
 }
 
+static const char *describe_exit_code(const struct subcommand *subcommand, int code)
+{
+	if (code == EXIT_REFUSED && !subcommand->exit_status[code])
+		return "Nothing was done: invalid usage, or a precondition is not met.";
+	return subcommand->exit_status[code];
+}
+
 static void print_subcommand_help(const struct subcommand *subcommand, FILE *to)
 {
 	fprintf(to, "usage: relevo %s%s%s [OPTION ...]\n%s.\n\n", subcommand->name,
@@ -119,8 +126,8 @@ static void print_subcommand_help(const struct subcommand *subcommand, FILE *to)
 		line += length;
 	}
 	fputs("\nExit status:\n", to);
-	for (int code = EXIT_OK; code <= EXIT_REFUSED && subcommand->exit_status[code]; code++)
-		fprintf(to, "  %d  %s\n", code, subcommand->exit_status[code]);
+	for (int code = EXIT_OK; code <= EXIT_REFUSED; code++)
+		fprintf(to, "  %d  %s\n", code, describe_exit_code(subcommand, code));
 }
 
 static void print_subcommand_manual(const struct subcommand *subcommand, FILE *to)
@@ -132,9 +139,9 @@ static void print_subcommand_manual(const struct subcommand *subcommand, FILE *t
 	option_list_man(subcommand->options, to);
 	markup(to, markup_troff, ".PP\nExamples:\n.RS\n.nf\n", subcommand->examples, NULL);
 	fputs(".fi\n.RE\n.PP\nExit status:\n", to);
-	for (int code = EXIT_OK; code <= EXIT_REFUSED && subcommand->exit_status[code]; code++) {
+	for (int code = EXIT_OK; code <= EXIT_REFUSED; code++) {
 		fprintf(to, ".TP\n%d\n", code);
-		markup(to, markup_troff, "", subcommand->exit_status[code], "\n", NULL);
+		markup(to, markup_troff, "", describe_exit_code(subcommand, code), "\n", NULL);
 	}
 }
 

@@ -12,9 +12,6 @@
 #include "cli/message.h"
 #include "ocf/param.h"
 
-/* The meaning of EXIT_REFUSED for a subcommand that changes something. */
-#define REFUSED_STATUS_HELP "Nothing was done: invalid usage, or a precondition is not met."
-
 /* An operand of the synopsis, or one of its forms. */
 struct argument_help {
 	const char *name, *text;
@@ -29,7 +26,7 @@ struct subcommand {
 	/* Ends with an empty row; NULL if there are no operands. */
 	const struct argument_help *arguments;
 	const char *examples;                      /* commands, each followed by a newline */
-	const char *exit_status[EXIT_REFUSED + 1]; /* the meaning of each exit code */
+	const char *exit_status[EXIT_REFUSED + 1]; /* their meanings; the last has a default */
 	bool read_only; /* it changes nothing, and fails if its output cannot be written */
 	const char *timer_option; /* with which a timer calls it; such a call is not logged */
 	/* The subcommand's own options. The last row links to common_options. */

@@ -618,7 +618,6 @@ const struct subcommand move_subcommand = {
 	.exit_status[EXIT_OK] = "The services run on their target nodes.",
 	.exit_status[EXIT_PROBLEM] =
 		"A service did not arrive, or was restarted after a failed live migration.",
-	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_move,
 };

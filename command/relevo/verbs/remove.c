@@ -595,7 +595,6 @@ const struct subcommand remove_subcommand = {
 	.exit_status[EXIT_OK] = "The VM is removed.",
 	.exit_status[EXIT_PROBLEM] =
 		"A step failed. The output shows whether the changes were rolled back.",
-	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_remove,
 };

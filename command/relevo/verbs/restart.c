@@ -69,7 +69,6 @@ const struct subcommand restart_subcommand = {
 	.examples = "relevo restart web\n",
 	.exit_status[EXIT_OK] = "The service runs again.",
 	.exit_status[EXIT_PROBLEM] = "The stop or the start has failed, or has not ended in time.",
-	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_restart,
 };

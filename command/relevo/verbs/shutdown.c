@@ -415,7 +415,6 @@ const struct subcommand shutdown_subcommand = {
 		    "relevo shutdown --within=10m --reboot=c --yes\n",
 	.exit_status[EXIT_OK] = "The hosts are powering off, or the shutdown is cancelled.",
 	.exit_status[EXIT_PROBLEM] = "A step failed on a host, or the shutdown was interrupted.",
-	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_shutdown,
 };

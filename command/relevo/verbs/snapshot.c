@@ -333,7 +333,6 @@ const struct subcommand snapshot_subcommand = {
 	.exit_status[EXIT_OK] = "The snapshot is made, or the VM has none after --delete.",
 	.exit_status[EXIT_PROBLEM] =
 		"A step failed. The output shows whether the changes were rolled back.",
-	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_snapshot,
 };

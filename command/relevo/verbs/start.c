@@ -30,7 +30,6 @@ const struct subcommand start_subcommand = {
 	.examples = "relevo start web\n",
 	.exit_status[EXIT_OK] = "The service runs.",
 	.exit_status[EXIT_PROBLEM] = "The start has failed, or has not ended in time.",
-	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_start,
 };

@@ -31,7 +31,6 @@ const struct subcommand stop_subcommand = {
 		    "relevo stop web --force\n",
 	.exit_status[EXIT_OK] = "The service is stopped.",
 	.exit_status[EXIT_PROBLEM] = "The stop has failed, or has not ended in time.",
-	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_stop,
 };

@@ -903,7 +903,6 @@ const struct subcommand add_subcommand = {
 	.exit_status[EXIT_OK] = "The VM runs in the cluster, or with --no-start is ready to.",
 	.exit_status[EXIT_PROBLEM] =
 		"A step failed. The output shows whether the changes were rolled back.",
-	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_add,
 };

@@ -666,7 +666,6 @@ const struct subcommand backup_subcommand = {
 		    "relevo backup --max-age=36h\n",
 	.exit_status[EXIT_OK] = "The backup is complete, or the maximum age is set.",
 	.exit_status[EXIT_PROBLEM] = "A backup failed or was interrupted.",
-	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_backup,
 };

@@ -573,7 +573,6 @@ const struct subcommand change_subcommand = {
 	.exit_status[EXIT_OK] = "The changes are applied, or saved for the next start.",
 	.exit_status[EXIT_PROBLEM] =
 		"A step failed. The output shows whether the changes were rolled back.",
-	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_change,
 };

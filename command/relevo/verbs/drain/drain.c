@@ -97,7 +97,6 @@ const struct subcommand drain_subcommand = {
 	.exit_status[EXIT_OK] = "The drain, its end or the upgrade is complete.",
 	.exit_status[EXIT_PROBLEM] =
 		"A VM was restarted, or the work is incomplete: repeat the command.",
-	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_drain,
 };

@@ -469,7 +469,6 @@ const struct subcommand drill_subcommand = {
 		    "relevo drill cut b --really\n",
 	.exit_status[EXIT_OK] = "The failover and the failback succeeded.",
 	.exit_status[EXIT_PROBLEM] = "The drill found a problem, or there is no report.",
-	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_drill,
 };

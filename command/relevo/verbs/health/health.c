@@ -118,7 +118,6 @@ const struct subcommand health_subcommand = {
 		    "relevo health --enable\n",
 	.exit_status[EXIT_OK] = "All hosts are healthy, or the change was made.",
 	.exit_status[EXIT_PROBLEM] = "A host has a fault or is not checked, or a step has failed.",
-	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.timer_option = "--check",
 	.options = options,
 	.run = run,

@@ -765,7 +765,6 @@ const struct subcommand join_subcommand = {
 		    "relevo join b --watchdog --print\n",
 	.exit_status[EXIT_OK] = "The hosts are in the cluster.",
 	.exit_status[EXIT_PROBLEM] = "A step failed. Run the same command again to resume.",
-	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_join,
 };

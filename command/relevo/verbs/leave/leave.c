@@ -914,7 +914,6 @@ const struct subcommand leave_subcommand = {
 		    "relevo leave b --is-wiped\n",
 	.exit_status[EXIT_OK] = "The host has left the cluster.",
 	.exit_status[EXIT_PROBLEM] = "A step failed. Run the same command again to resume.",
-	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_leave,
 };

@@ -329,7 +329,6 @@ const struct subcommand notify_subcommand = {
 	.exit_status[EXIT_OK] =
 		"The settings were stored, shown or removed, or the messages were accepted.",
 	.exit_status[EXIT_PROBLEM] = "A message was not accepted, or a step failed.",
-	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.timer_option = "--check",
 	.options = rows,
 	.run = run_notify,

@@ -78,7 +78,6 @@ const struct subcommand recover_subcommand = {
 		    "relevo recover --without=b\n",
 	.exit_status[EXIT_OK] = "The replicas are repaired, or the services can start.",
 	.exit_status[EXIT_PROBLEM] = "A step failed, and the recovery is incomplete.",
-	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_recover,
 };

@@ -499,7 +499,6 @@ const struct subcommand restore_subcommand = {
 		"relevo restore web --restic=sftp:nas:/srv/restic --password-file=/root/secret\n",
 	.exit_status[EXIT_OK] = "The VM is restored.",
 	.exit_status[EXIT_PROBLEM] = "The restore failed, or the VM did not start.",
-	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_restore,
 };

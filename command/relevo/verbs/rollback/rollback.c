@@ -194,7 +194,6 @@ const struct subcommand rollback_subcommand = {
 		    "relevo rollback web --force --yes\n",
 	.exit_status[EXIT_OK] = "The VM is rolled back.",
 	.exit_status[EXIT_PROBLEM] = "The rollback failed, or the VM did not start.",
-	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_rollback,
 };

@@ -176,7 +176,6 @@ const struct subcommand serve_subcommand = {
 	.exit_status[EXIT_OK] = "The service runs, or there was nothing to do.",
 	.exit_status[EXIT_PROBLEM] =
 		"A step failed. The output shows whether the changes were rolled back.",
-	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_serve,
 };

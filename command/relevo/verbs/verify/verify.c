@@ -236,7 +236,6 @@ const struct subcommand verify_subcommand = {
 		    "relevo verify web --overwrite=b\n",
 	.exit_status[EXIT_OK] = "The replicas are equal, or no verification was due.",
 	.exit_status[EXIT_PROBLEM] = "Replicas differ, or could not be compared or repaired.",
-	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.timer_option = "--due",
 	.options = rows,
 	.run = run_verify,
