@@ -1094,11 +1094,11 @@ print(*(one["what"] for one in json.load(sys.stdin)["findings"] if one["check"] 
 		host/h[12]/corosync/corosync.conf
 	plan join h3
 	run -1 grep -e 'stonith_admin --confirm' -e '<node_state' plan
-	cibadmin --modify --allow-create --scope crm_config --xml-text '<cluster_property_set id="cib-bootstrap-options">
-		<nvpair id="policy" name="no-quorum-policy" value="freeze"/></cluster_property_set>'
 	plan leave h3
 	run -1 grep '^# unfinished: relevo join' plan
-	grep -q '^[^#]*no-quorum-policy.*stop' <(sed '/^relevo_[a-z_]*() ($/,/^)$/d' plan)
+	sed -i '1s/h3/H3 h4/' host/h[12]/corosync/corosync.conf
+	plan leave h3
+	is "$(grep '^# unfinished: relevo join' plan)" '# unfinished: relevo join h4'
 }
 
 @test "a new host gets another UUID for libvirt only if another host has the same" {

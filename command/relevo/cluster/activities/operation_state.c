@@ -211,6 +211,22 @@ void operations_read(struct operations *ret, const xmlNode *cib)
 				add_record(ret, property, &deadline);
 }
 
+struct words join_marker_parse(const char **conf)
+{
+	const char *line = arena_printf("%.*s", (int)strcspn(*conf, "\n") + 1, *conf);
+
+	if (strncmp(line, JOIN_MARKER_ADDED, strlen(JOIN_MARKER_ADDED)) != 0)
+		return (struct words){ 0 };
+	*conf += strlen(line);
+	return *words_split_at(line + strlen(JOIN_MARKER_ADDED), " \r\n");
+}
+
+const char *join_marker_prepend(const struct words *names, const char *conf)
+{
+	return names->count ? arena_printf(JOIN_MARKER_ADDED "%s\n%s", words_join(names, " "), conf)
+			    : arena_printf("%s", conf);
+}
+
 bool corosync_conf_is_unfinished(const char *conf)
 {
 	static const char marker[] = "# unfinished: relevo join";

@@ -63,6 +63,12 @@ void operations_read(struct operations *ret, const xmlNode *cib);
 #define JOIN_MARKER_NEW   "# unfinished: relevo join\n"
 #define JOIN_MARKER_ADDED "# unfinished: relevo join "
 
+/* Returns the names in the second marker, if `*conf` begins with it, and advances past its line. */
+struct words join_marker_parse(const char **conf);
+
+/* A copy of `conf` that begins with the second marker, unless there are no names. */
+const char *join_marker_prepend(const struct words *names, const char *conf);
+
 /*
  * Pure: true if relevo join has not finished with this corosync.conf, which may be NULL. The file
  * is the only record while a new cluster has no quorum, and the only one of older releases.

@@ -224,10 +224,7 @@ static void read_local_conf(struct join *join)
 	if (!join->is_new_cluster) {
 		join->self = session_self();
 		join->members = count;
-		if (has_marker(join, JOIN_MARKER_ADDED))
-			join->added = *words_split(arena_printf("%.*s",
-				(int)(strcspn(join->old_conf, "\n") - strlen(JOIN_MARKER_ADDED)),
-				join->old_conf + strlen(JOIN_MARKER_ADDED)));
+		join->added = join_marker_parse(&(const char *){ join->old_conf });
 		return;
 	}
 	uname(&host);

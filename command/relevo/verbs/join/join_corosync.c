@@ -116,16 +116,6 @@ static int choose_node_id(const struct join *join, const char *conf, const char 
 	return found;
 }
 
-/* Marks corosync.conf as unfinished if the cluster is new or grows. */
-static const char *prepend_marker(const struct join *join, const char *conf)
-{
-	if (join->is_new_cluster)
-		return arena_printf(JOIN_MARKER_NEW "%s", conf);
-	return join->added.count ? arena_printf(JOIN_MARKER_ADDED "%s\n%s",
-					   words_join(&join->added, " "), conf)
-				 : arena_printf("%s", conf);
-}
-
 /* The watchdog's own setting comes and goes without a warning. */
 static void warn_of_expected_votes(const struct join *join, const char *conf)
 {
@@ -181,7 +171,8 @@ enum exit_code join_write_corosync_conf(struct join *join)
 	else if (join->changes_network)
 		text = corosync_conf_next_version(text);
 	warn_of_expected_votes(join, text);
-	join->conf = prepend_marker(join, text);
+	join->conf = join->is_new_cluster ? arena_printf(JOIN_MARKER_NEW "%s", text)
+					  : join_marker_prepend(&join->added, text);
 	return EXIT_OK;
 }
 
@@ -345,16 +336,20 @@ static void plan_finish(struct join *join, const char *hosts)
 
 /*
  * When the expected votes grow, the cluster may lack quorum until the new nodes arrive. Its
- * resources keep running meanwhile with no-quorum-policy=freeze.
+ * resources keep running meanwhile with no-quorum-policy=freeze. The CIB keeps the policy that a
+ * repeated join, or a leave, then restores. Older releases kept none.
  */
 static void plan_quorum_policy(struct join *join, bool freeze)
 {
 	const char *old = cib_property(join->cib, "no-quorum-policy");
 	bool is_leftover = join->is_resumed && strcmp(old, "freeze") == 0;
 	const char *policy = !*old || strcmp(old, "ignore") == 0 || is_leftover ? "stop" : old;
+	struct commands commands =
+		edit_option_if_unset("crm_config", "relevo-leave-policy", policy);
 
-	plan_add_commands(&join->plan, join->self,
-		edit_cluster_option("no-quorum-policy", freeze ? "freeze" : policy));
+	shell_append(&commands, freeze ? edit_cluster_option("no-quorum-policy", "freeze")
+				       : shell_command("relevo_restore_quorum_policy"));
+	plan_add_commands(&join->plan, join->self, commands);
 }
 
 /*

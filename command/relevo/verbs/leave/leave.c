@@ -454,19 +454,22 @@ static enum exit_code check_host(struct leave *leave)
 	return code == EXIT_OK && !leave->is_qnetd ? check_mirrors(leave) : code;
 }
 
-/* The length of the line by which corosync.conf shows an unfinished join of the leaving host, or 0.
- */
-static size_t measure_join_marker(const struct leave *leave)
+/* corosync.conf without the leaving host in the marker of an unfinished join. */
+static const char *remove_from_join_marker(const struct leave *leave)
 {
-	const char *marker = arena_printf(JOIN_MARKER_ADDED "%s\n", leave->name);
+	const char *rest = leave->conf;
+	struct words added = join_marker_parse(&rest), kept = { 0 };
 
-	return strncasecmp(leave->conf, marker, strlen(marker)) == 0 ? strlen(marker) : 0;
+	for (int i = 0; i < added.count; i++)
+		if (!host_name_equal(added.word[i], leave->name))
+			words_add(&kept, added.word[i]);
+	return join_marker_prepend(&kept, rest);
 }
 
 /* Builds corosync.conf for the remaining hosts. A single host needs no quorum device. */
 static const char *write_corosync_conf(struct leave *leave)
 {
-	char *conf = strdup(leave->conf + measure_join_marker(leave));
+	char *conf = strdup(remove_from_join_marker(leave));
 
 	if (leave->has_watchdog)
 		conf = watchdog_remove_from_corosync(conf);
@@ -602,9 +605,6 @@ static void plan_corosync(struct leave *leave)
 	if (!leave->has_watchdog)
 		add_step(leave, leave->self, shell_command("relevo_await_quorum"));
 	add_step(leave, leave->self, shell_command("relevo_restore_quorum_policy"));
-	if (measure_join_marker(leave) &&
-		strcmp(cib_property(leave->cib, "no-quorum-policy"), "freeze") == 0)
-		add_step(leave, leave->self, edit_cluster_option("no-quorum-policy", "stop"));
 }
 
 /* Removes the host from a fence device's list, "a b c", or from its map, "a:1;b:2,3;c:4". */
