@@ -190,18 +190,91 @@ sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))" "$@"
 	is_sound c
 }
 
-@test "a join that is confirmed after another has added the host does not record it as stopped" {
-	local before
-	lab run a relevo leave c --yes
-	lab run a sh -c "mkfifo /run/answer; touch /var/log/late
-		setsid -f script -qfec 'relevo join b --vote=c ${BMCS% --yes} --no-watchdog; echo ended \$?' /var/log/late 0<>/run/answer >/dev/null 2>&1"
+# Starts a command on a, and leaves it waiting for its confirmation.
+leave_waiting() { # WORDS
+	lab run a sh -c "rm -f /run/answer; mkfifo /run/answer; : >/var/log/late
+		setsid -f script -qfec 'relevo $1; echo ended \$?' /var/log/late 0<>/run/answer >/dev/null 2>&1"
 	until_true 30 lab run a grep -q 'Begin?' /var/log/late
-	join b --vote=c
-	before=$(pids c)
+}
+
+describe_cluster() {
+	local node
+	for node in a b c; do
+		lab run $node sh -c 'cat /etc/corosync/corosync.conf; pgrep -x "corosync|pacemakerd"; :'
+	done
+	lab run a cibadmin --query --scope configuration
+}
+
+is_refused_late() { # WORDS
+	local before
+	before=$(describe_cluster)
 	lab run a sh -c 'echo y >/run/answer'
 	until_true 60 lab run a grep -q '^ended' /var/log/late
-	lab run a cibadmin --query --xpath "//node_state[@uname='c'][@expected='member']"
-	[ "$(pids c)" = "$before" ]
+	run -0 lab run a cat /var/log/late
+	[[ $output == *"nothing was done: the cluster has changed on "*"$1"*"ended 2"* ]] || fail "$output"
+	[ "$(describe_cluster)" = "$before" ]
+}
+
+@test "a join is refused if corosync.conf has changed before its confirmation, here or on the new host" {
+	lab run a relevo leave c --yes
+	leave_waiting "join b --vote=c ${BMCS% --yes} --no-watchdog"
+	lab run c sh -c 'echo "totem { cluster_name: other }" >/etc/corosync/corosync.conf'
+	is_refused_late "'c': its corosync.conf"
+	lab run c rm /etc/corosync/corosync.conf
+	leave_waiting "join b --vote=c ${BMCS% --yes} --no-watchdog"
+	join b --vote=c
+	is_refused_late "'a': its corosync.conf"
+}
+
+@test "a leave is refused if corosync.conf or the resources have changed before its confirmation" {
+	local element
+	leave_waiting "leave c"
+	lab run a sh -c 'echo "# edited" >>/etc/corosync/corosync.conf'
+	is_refused_late "'a': its corosync.conf"
+	lab run a sed -i '$d' /etc/corosync/corosync.conf
+	for element in 'resources <primitive id="job" class="ocf" provider="pacemaker" type="Dummy"/>' \
+		'constraints <rsc_location id="job-not-c" rsc="job" node="c" score="-INFINITY"/>'; do
+		[[ $element == resources* ]] || lab run a crm_resource --resource job --ban --node c
+		lab wait-idle
+		leave_waiting "leave c"
+		lab run a cibadmin --create --scope "${element%% *}" --xml-text "${element#* }"
+		is_refused_late "'c' has started or stopped, or has other resources"
+	done
+	lab run a cibadmin --delete-all --force --xpath '//rsc_location[@rsc="job"]'
+	lab run a cibadmin --delete --xml-text '<primitive id="job"/>'
+}
+
+@test "the replacement or removal of a host that is off is refused if it has returned before the confirmation" {
+	local words
+	for words in "join b --no-watchdog" "leave b"; do
+		lab run b systemctl stop pacemaker
+		until_true 30 online a "a c"
+		leave_waiting "$words"
+		lab run b systemctl start pacemaker
+		until_true 30 online a "a b c"
+		is_refused_late "'b' has started or stopped"
+	done
+}
+
+policy() {
+	lab run a crm_attribute --quiet --query --name no-quorum-policy
+}
+
+@test "after an interrupted join, a leave or a repeated join restores the administrator's no-quorum-policy" {
+	lab run a relevo leave c --yes
+	lab run a crm_attribute --name no-quorum-policy --update demote
+	# shellcheck disable=SC2086
+	cut_off "adding the new hosts" join b --vote=c $BMCS
+	[ "$(policy)" = freeze ]
+	lab run a relevo leave c --yes
+	[ "$(policy)" = demote ]
+	run -1 lab run b grep unfinished /etc/corosync/corosync.conf
+	# shellcheck disable=SC2086
+	cut_off "adding the new hosts" join b --vote=c $BMCS
+	join b --vote=c
+	[ "$(policy)" = demote ]
+	run -105 lab run a crm_attribute --query --name relevo-leave-policy
+	lab run a crm_attribute --name no-quorum-policy --update stop
 }
 
 # bats test_tags=night

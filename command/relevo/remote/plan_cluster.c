@@ -2,6 +2,8 @@
 /* plan_cluster: turns the cluster's state into the hosts of a plan. */
 #include "remote/plan_cluster.h"
 
+#include <libxml/xpath.h>
+
 #include "cli/common.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
@@ -55,6 +57,42 @@ enum exit_code plan_check_hosts(int count)
 enum exit_code plan_check_host_count(node_set nodes)
 {
 	return plan_check_hosts(node_set_count(nodes));
+}
+
+void plan_require_same_corosync_conf(struct plan *plan, const char *hosts, const char *conf)
+{
+	struct plan_check *check = plan_add_check(
+		plan, hosts, "the cluster has changed", shell_command("relevo_check_same_conf"));
+
+	check->input = arena_printf("%s\n", conf);
+	check->needs_locks = true;
+}
+
+void plan_require_same_values(struct plan *plan, const xmlNode *cib,
+	const struct words *expressions, const char *difference)
+{
+	const char *all = arena_printf("concat(%s,'')", words_join(expressions, ",' ',"));
+	xmlXPathContext *context = xmlXPathNewContext(cib->doc);
+	xmlXPathObject *values = xmlXPathEval((const xmlChar *)all, context);
+
+	plan_add_check(plan, plan->self, "the cluster has changed",
+		shell_command("relevo_check_same_cib %s %s",
+			arena_printf("/cib/configuration/nodes[%s='%s']", all,
+				values ? (const char *)values->stringval : ""),
+			difference))
+		->needs_locks = true;
+	xmlXPathFreeObject(values);
+	xmlXPathFreeContext(context);
+}
+
+void plan_require_same_node(struct plan *plan, const xmlNode *cib, const char *node)
+{
+	const char *values[] = { "count(//primitive)",
+		arena_printf("count(//constraints//*[@node='%s' or @value='%s'])", node, node),
+		arena_printf("count(//node_state[@uname='%s'][@crmd='online' or @crmd>0])", node) };
+
+	plan_require_same_values(plan, cib, &(struct words){ values, ARRAY_SIZE(values) },
+		arena_printf("'%s' has started or stopped, or has other resources", node));
 }
 
 /*

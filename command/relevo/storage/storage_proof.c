@@ -181,8 +181,9 @@ static void require_same_hosts(struct plan *plan, const struct guest *guest)
 
 	plan_share_lock(plan, "cluster", "the cluster's hosts", words_join(&hosts, " "));
 	plan_add_check(plan, guest->self, "the VM has changed",
-		shell_command(
-			"relevo_check_same_list %s", host_list_unchanged_xpath(guest->primitive)))
+		shell_command("relevo_check_same_cib %s %s",
+			host_list_unchanged_xpath(guest->primitive),
+			"its allow list is not the one that this command has read"))
 		->needs_locks = true;
 }
 

@@ -63,11 +63,6 @@ relevo_check_same_files() (
 		relevo_fail "'$2' or its certificate is not what this command has read (run the command again)"
 )
 
-# XPATH
-relevo_check_same_services() (
-	relevo_cib_has "$1" || relevo_fail 'its services or VMs are not those that this command has read (run the command again)'
-)
-
 # CERTIFICATE: stores the first certificate of standard input there, and the others in NAME.certs. HAProxy
 # reads all files of that directory, so a file is written outside of it. The directory stays for a rollback.
 relevo_write_certificates() (

@@ -18,6 +18,12 @@ relevo_check_corosync_conf() (
 	corosync -t -c "$file"
 )
 
+# Fails unless corosync.conf is the text on standard input. A missing file counts as empty.
+relevo_check_same_conf() (
+	[ "$(cat /etc/corosync/corosync.conf 2>/dev/null)" = "$(cat)" ] ||
+		relevo_fail 'its corosync.conf is not the one that this command has read (run the command again)'
+)
+
 # Succeeds if the cluster already runs on this host with corosync.conf.new.
 relevo_runs_new_conf() (
 	conf=/etc/corosync/corosync.conf

@@ -58,9 +58,9 @@ relevo_await_migrations() (
 	relevo_fail 'the cluster has not become idle, and a join could restart a migrating VM (repeat the command after the migration)'
 )
 
-# XPATH: see host_list_unchanged_xpath().
-relevo_check_same_list() (
-	relevo_cib_has "$1" || relevo_fail 'its allow list is not the one that this command has read (run the command again)'
+# XPATH DIFFERENCE: fails unless the CIB still has a match.
+relevo_check_same_cib() (
+	relevo_cib_has "$1" || relevo_fail "$2 (run the command again)"
 )
 
 # XPATH...: deletes the matching elements, if there are any.

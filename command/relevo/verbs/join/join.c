@@ -22,6 +22,7 @@
 #include "remote/plan.h"
 #include "remote/plan_cluster.h"
 #include "remote/plan_run.h"
+#include "remote/reply.h"
 #include "remote/ssh.h"
 #include "remote/watchdog_plan.h"
 #include "verbs/join/join_context.h"
@@ -509,6 +510,13 @@ static enum exit_code make_plan(struct join *join)
 
 	join->plan.hosts = join_names(join, JOIN_ALL);
 	join->plan.operation = join_describe_operation(join);
+	for (const struct join_host *host = join->local + 1; host < join->host + join->count;
+		host++)
+		if (host->is_node)
+			plan_require_same_corosync_conf(
+				&join->plan, host->name, reply_text(host->reply, "ring"));
+	if (join->is_replacement)
+		plan_require_same_node(&join->plan, join->cib, join->joining->name);
 	join_plan_holds(join);
 	if (join->needs_confirmation)
 		plan_confirm_fencing(join);
@@ -703,6 +711,7 @@ static enum exit_code run_join(char *const operands[])
 	join.old_conf = conf ? arena_own(conf) : "";
 	read_local_conf(&join);
 	join.plan = (struct plan){ .subject = "cluster", .self = join.self };
+	plan_require_same_corosync_conf(&join.plan, join.self, conf ? conf : "");
 	code = add_named_hosts(&join, operands);
 	if (code == EXIT_OK)
 		code = prepare_join(&join);

@@ -355,8 +355,7 @@ static void plan_quorum_policy(struct join *join, bool freeze)
 /*
  * A member whose Pacemaker restarts learns the hosts of corosync.conf, and nothing then starts
  * until each that was never seen is fenced. A new host has no fence device yet, and must not be
- * reset. So it is first recorded as cleanly stopped, which is true until it joins. Another join may
- * have added it while this plan was waiting.
+ * reset. So it is first recorded as cleanly stopped, which is true until it joins.
  */
 static void plan_known_as_stopped(struct join *join)
 {
@@ -364,15 +363,13 @@ static void plan_known_as_stopped(struct join *join)
 		const char *id = arena_printf("%d", host->corosync.number);
 		xmlNode *cib = draft_begin(NULL).cib;
 
-		if (!host->is_node || host->was_member)
+		if (!host->is_node || host->was_member || cib_node_by_name(join->cib, host->name))
 			continue;
 		xml_add(draft_section(cib, "nodes"), "node", "id", id, "uname", host->name, NULL);
 		xml_add(xml_add(cib, "status", NULL), "node_state", "id", id, "uname", host->name,
 			"in_ccm", "false", "crmd", "offline", "join", "down", "expected", "down",
 			NULL);
-		plan_commit_update(&join->plan, arena_printf("%s\n", xml_dump(cib, true)), NULL)
-			->done = shell_command(
-			"relevo_cib_has %s", arena_printf("//nodes/node[@uname='%s']", host->name));
+		plan_commit_update(&join->plan, arena_printf("%s\n", xml_dump(cib, true)), NULL);
 	}
 }
 

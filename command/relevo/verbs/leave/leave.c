@@ -853,6 +853,8 @@ static enum exit_code remove_host(struct leave *leave)
 	enum exit_code code = EXIT_OK;
 
 	leave->plan.hosts = leave->remaining;
+	plan_require_same_corosync_conf(&leave->plan, leave->self, leave->conf);
+	plan_require_same_node(&leave->plan, leave->cib, leave->name);
 	if (!leave->is_removed)
 		code = check_host(leave);
 	else if (leave->plan.operation->is_repeated)
