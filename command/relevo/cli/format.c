@@ -2,11 +2,9 @@
 /* format: sizes and durations in human-readable units. */
 #include "cli/format.h"
 
-#include <stdio.h>
-
 #include "cli/arena.h"
 
-const char *format_bytes(char ret[24], long long bytes)
+const char *format_size(long long bytes)
 {
 	static const char *const units[] = { "bytes", "KiB", "MiB", "GiB", "TiB" };
 	double size = (double)bytes;
@@ -14,14 +12,8 @@ const char *format_bytes(char ret[24], long long bytes)
 
 	for (; size >= 1024 && unit < 4; unit++)
 		size /= 1024;
-	snprintf(ret, 24, "%.*f %s", size < 10 && size - (int)size >= 0.05 ? 1 : 0, size,
-		units[unit]);
-	return ret;
-}
-
-const char *format_size(long long bytes)
-{
-	return format_bytes(arena_alloc(24), bytes);
+	return arena_printf(
+		"%.*f %s", size < 10 && size - (int)size >= 0.05 ? 1 : 0, size, units[unit]);
 }
 
 const char *format_age(long long seconds)

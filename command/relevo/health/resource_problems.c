@@ -125,7 +125,7 @@ static node_set find_listed_nodes(const struct cluster_state *cluster, const cha
 static void find_failed_verification(struct finder *finder, const struct cluster_drbd *mirror)
 {
 	struct verify_record record = verify_record_read(mirror->primitive);
-	char when[PROBLEM_TIME_MAX], size[24];
+	char when[PROBLEM_TIME_MAX];
 
 	if (record.result != VERIFY_DIFFERENT && record.result != VERIFY_UNREADABLE)
 		return;
@@ -136,7 +136,7 @@ static void find_failed_verification(struct finder *finder, const struct cluster
 	if (record.result == VERIFY_DIFFERENT)
 		report_problem(finder, PROBLEM_REPLICAS_DIFFER, about_resource(mirror->resource),
 			"its replicas differed in %s when relevo verify compared them at %s",
-			format_bytes(size, record.kib * 1024), when);
+			format_size(record.kib * 1024), when);
 	else
 		report_problem(finder, PROBLEM_REPLICA_UNREADABLE,
 			about_resource_on(mirror->resource,
