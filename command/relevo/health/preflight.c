@@ -76,20 +76,12 @@ static const struct rule rules[PREFLIGHT_PROBLEMS][PREFLIGHT_ACTIONS] = {
 };
 // clang-format on
 
-static void keep_problem(void *data, const struct problem *problem)
-{
-	struct preflight_problems *all = data;
-
-	arena_append(all->each, all->count, *problem);
-	all->each[all->count - 1].text = arena_printf("%s", problem->text);
-}
-
 /* A wait reports the first problem, so a missing node precedes the replicas that it explains. */
 struct preflight_problems preflight_find_problems(const struct cluster_query *query)
 {
 	const struct cluster_state *cluster = &query->cluster;
 	struct preflight_problems all = { .cluster = cluster };
-	struct finder finder = { .query = query, .take = keep_problem, .data = &all };
+	struct finder finder = { .query = query, .take = problems_keep, .data = &all.found };
 
 	find_cluster_problems(&finder);
 	for (int i = 0; i < cluster->nodes; i++)
@@ -262,8 +254,8 @@ static void add_finding(
 static void check_scope(
 	const struct preflight_problems *problems, const struct scope *scope, struct preflight *ret)
 {
-	for (int i = 0; i < problems->count; i++) {
-		const struct problem *problem = &problems->each[i];
+	for (int i = 0; i < problems->found.count; i++) {
+		const struct problem *problem = &problems->found.each[i];
 		enum preflight_verdict verdict = judge_problem(scope, problem);
 
 		if (verdict == VERDICT_PASS)

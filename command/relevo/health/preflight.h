@@ -33,8 +33,7 @@ enum preflight_verdict {
 /* The problems that the table knows. */
 struct preflight_problems {
 	const struct cluster_state *cluster;
-	struct problem *each;
-	int count;
+	struct problems found;
 };
 
 /* Zeroed before the first check; further checks add to it. */

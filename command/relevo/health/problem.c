@@ -35,6 +35,17 @@ struct problem_subject about_failure(const struct finder *finder, const struct f
 		.nodes = cluster_site_nodes(&finder->query->cluster, site->site) };
 }
 
+void problems_keep(void *data, const struct problem *problem)
+{
+	struct problems *all = data;
+	struct problem copy = *problem;
+
+	copy.about = arena_printf("%s", problem->about);
+	copy.text = arena_printf("%s", problem->text);
+	copy.advice = arena_printf("%s", problem->advice);
+	arena_append(all->each, all->count, copy);
+}
+
 void set_advice(struct finder *finder, const char *advice, ...)
 {
 	va_list args;

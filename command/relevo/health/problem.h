@@ -87,7 +87,15 @@ struct problem {
 	const char *command; /* a shell command that fixes or explains it, or "" */
 	const char *kind;    /* the format of `text`; notify stores a hash of it */
 };
+struct problems {
+	struct problem *each;
+	int count;
+};
+
 typedef void problem_taker(void *data, const struct problem *problem);
+
+/* A taker that appends a copy to the struct problems in `data`, in the arena. */
+void problems_keep(void *data, const struct problem *problem);
 
 struct finder {
 	const struct cluster_query *query;

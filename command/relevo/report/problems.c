@@ -360,21 +360,10 @@ static void find_in_forecasts(struct finder *finder)
 		find_in_forecast(finder, &finder->query->host[i]);
 }
 
-static void keep_problem(void *data, const struct problem *problem)
-{
-	struct problems *all = data;
-	struct problem copy = *problem;
-
-	copy.about = arena_printf("%s", problem->about);
-	copy.text = arena_printf("%s", problem->text);
-	copy.advice = arena_printf("%s", problem->advice);
-	arena_append(all->each, all->count, copy);
-}
-
 struct problems problems_find(const struct cluster_query *query)
 {
 	struct problems all = { 0 };
-	struct finder finder = { .query = query, .take = keep_problem, .data = &all };
+	struct finder finder = { .query = query, .take = problems_keep, .data = &all };
 
 	find_cluster_problems(&finder);
 	find_unfinished_shutdown(&finder);

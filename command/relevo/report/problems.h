@@ -6,11 +6,6 @@
 #include "cluster/cluster_query.h"
 #include "health/problem.h"
 
-struct problems {
-	struct problem *each;
-	int count;
-};
-
 /* The result is in the arena, and points into the query. */
 struct problems problems_find(const struct cluster_query *query);
 
