@@ -44,8 +44,7 @@ static bool is_down(const struct cluster_state *cluster, const char *host)
 {
 	int number = cluster_node_number(cluster, host);
 
-	return number >= 0 && (cluster->node[number].state == NODE_OFF ||
-				      cluster->node[number].state == NODE_LOST);
+	return number >= 0 && !node_set_has(cluster_members(cluster), number);
 }
 
 /*

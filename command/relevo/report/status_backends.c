@@ -11,6 +11,7 @@
 #include "balancing/served.h"
 #include "balancing/service_backends.h"
 #include "balancing/service_context.h"
+#include "base/xml_index.h"
 #include "cli/common.h"
 #include "cluster/activities/operation_state.h"
 #include "cluster/cluster_query.h"
@@ -54,19 +55,15 @@ static const struct cluster_service *find_service(
 static bool is_monitored(const struct cluster_state *cluster, const char *id, int node)
 {
 	const xmlNode *state = history_node(cluster->cib, cluster->node[node].name);
+	const xmlNode *entries = xml_child(xml_child(state, "lrm"), "lrm_resources");
 	const struct cluster_service *service = find_service(cluster, id);
 
 	if (!service || !service->managed || cluster->node[node].state == NODE_MAINTENANCE)
 		return false;
-	xml_each (resource, xml_child(xml_child(state, "lrm"), "lrm_resources"), "lrm_resource") {
-		if (!xml_is(resource, "id", id))
-			continue;
-		xml_each (record, resource, "lrm_rsc_op")
-			if (xml_is(record, "operation", "monitor") &&
-				!xml_is(record, "interval", "0") &&
-				xml_is(record, "id", xml_get(record, "operation_key")))
-				return true;
-	}
+	xml_each (record, xml_child_by_id(entries, "lrm_resource", id), "lrm_rsc_op")
+		if (xml_is(record, "operation", "monitor") && !xml_is(record, "interval", "0") &&
+			xml_is(record, "id", xml_get(record, "operation_key")))
+			return true;
 	return false;
 }
 

@@ -181,8 +181,7 @@ static void list_names(struct history *history, const char *name)
 			served_member(&served, i);
 		i++)
 		words_add(&history->names, xml_get(served_member(&served, i), "id"));
-	for (const xmlNode *part = top ? cib_next_part(top, NULL) : NULL; part;
-		part = cib_next_part(top, part)) {
+	cib_each_part (part, top) {
 		struct words mirrors = replica_list_mirrors(part);
 
 		if (!xml_is(top, "id", name) && !xml_is(part, "id", name))

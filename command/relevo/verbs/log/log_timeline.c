@@ -61,9 +61,8 @@ static struct tracked *track(struct timeline *timeline, char type, const char *n
 	if (type == 'd')
 		timeline->drbd_resources = one;
 	key_table_add(timeline->by_name, name, timeline->count);
-	timeline->tracked =
-		arena_grow(timeline->tracked, timeline->count, sizeof(struct tracked *));
-	return timeline->tracked[timeline->count++] = one;
+	arena_append(timeline->tracked, timeline->count, one);
+	return one;
 }
 
 __attribute__((format(printf, 5, 6))) static struct log_event *add_event(struct timeline *timeline,

@@ -162,15 +162,12 @@ static void add_greeting(struct url *url, const char *node)
 /* The lines of an SMTP dialogue that have an error code. curl itself shows at most the code. */
 static const char *find_refusal(const char *dialogue)
 {
+	const struct words *lines = words_split_at(dialogue, "\r\n");
 	const char *refusal = "";
 
-	for (const char *line = dialogue; *line; line += strspn(line, "\r\n")) {
-		int length = (int)strcspn(line, "\r\n");
-
-		if (*line == '4' || *line == '5')
-			refusal = arena_printf("%s %.*s", refusal, length, line);
-		line += length;
-	}
+	for (int i = 0; i < lines->count; i++)
+		if (*lines->word[i] == '4' || *lines->word[i] == '5')
+			refusal = arena_printf("%s %s", refusal, lines->word[i]);
 	return refusal;
 }
 
