@@ -189,14 +189,13 @@ static void gather_drbd_state(struct doctor_facts *facts, const struct deadline 
 static void gather_quorum(struct doctor_facts *facts, const struct deadline *deadline)
 {
 	const char *text;
-	char value[256];
 	size_t size;
 
 	if (doctor_read_file(COROSYNC_CONF, deadline, CONFIG_MAX, &text, &size) < 0)
 		return;
 	facts->corosync_conf = text;
-	corosync_conf_get(facts->corosync_conf, "quorum.two_node", value);
-	facts->two_node = atoi(value) == 1 ? KNOWN_YES : KNOWN_NO;
+	facts->two_node =
+		corosync_conf_number(text, "quorum.two_node", 0) == 1 ? KNOWN_YES : KNOWN_NO;
 }
 
 /*

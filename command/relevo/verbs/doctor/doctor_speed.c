@@ -110,23 +110,18 @@ static bool has_chosen_rate(const xmlNode *resource)
 /* One finding covers all resources, because one entry in the common section does. */
 void check_resync_rate(struct doctor *doctor)
 {
-	const char *first = NULL;
-	int count = 0;
+	struct words names = { 0 };
 
-	if (!doctor->facts->drbd)
-		return;
 	drbd_config_each (resource, doctor->facts->drbd) {
 		const char *name = xml_get(resource, "name");
 
-		if (!cib_find_mirror(doctor->cib, name) || has_chosen_rate(resource))
-			continue;
-		if (count++ == 0)
-			first = name;
+		if (cib_find_mirror(doctor->cib, name) && !has_chosen_rate(resource))
+			words_add(&names, name);
 	}
-	if (!count)
+	if (!names.count)
 		return;
-	doctor_find(doctor, "no resync rate is set for DRBD resource '%s'%s", first,
-		count > 1 ? arena_printf(" and %d more", count - 1) : "");
+	doctor_find(doctor, "no resync rate is set for DRBD resource '%s'%s", names.word[0],
+		names.count > 1 ? arena_printf(" and %d more", names.count - 1) : "");
 	doctor_advise(doctor,
 		"on each host, add these options to DRBD's common section (/etc/drbd.d/global_common.conf), "
 		"and run `drbdadm adjust` for the running resources while no VM migrates: disk { %s } net { %s }",
