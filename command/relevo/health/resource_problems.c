@@ -37,7 +37,6 @@ static void advise_degraded(
 {
 	const struct cluster_state *cluster = &finder->query->cluster;
 	const char *host = cluster->node[node].name;
-	node_set members = node_set_and(service_nodes(service), cluster_members(cluster));
 
 	if (service->drbd < 0)
 		set_advice(finder, "This shows what its agent finds.", "ssh", host, "crm_resource",
@@ -48,7 +47,7 @@ static void advise_degraded(
 			"relevo", "recover", cluster->mirror[service->drbd].resource, NULL);
 	else if (replica_resync_progress(cluster, service->drbd))
 		advise_resync(finder, host);
-	else if (node_set_count(members) < 2)
+	else if (node_set_count(cluster_mirror_nodes(cluster, service->drbd)) < 2)
 		set_advice(finder,
 			"Bring the other replica back: DRBD then reconnects automatically.", NULL);
 	else

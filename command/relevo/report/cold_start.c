@@ -58,9 +58,8 @@ bool mirror_has_all_replicas(const struct cluster_state *cluster, int mirror)
 {
 	long most = cib_score(cib_option(
 		cib_clone(cluster->mirror[mirror].primitive), "meta_attributes", "clone-max"));
-	node_set up = node_set_and(cluster_mirror_nodes(cluster, mirror), cluster_members(cluster));
 
-	return most > 1 && node_set_count(up) >= most;
+	return most > 1 && node_set_count(cluster_mirror_nodes(cluster, mirror)) >= most;
 }
 
 /* The first node outside `except` that may have a replica, or -1. */
