@@ -101,9 +101,7 @@ static enum exit_code update(
 		return code;
 	service_report_notes(&service);
 	plan_warn_of_effects(&plan);
-	if (plan_options.print)
-		plan_print(&plan, stdout);
-	else if (plan.steps || plan.operation->is_resumed)
+	if (plan.steps || plan.operation->is_resumed)
 		code = plan_run(&plan);
 	if (code == EXIT_OK && !plan_options.print && vm)
 		cli_report(name, "%s is a backend", vm);

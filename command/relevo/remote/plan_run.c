@@ -450,7 +450,7 @@ static struct plan_step *run_steps(struct plan *plan, int stop)
 	return failed;
 }
 
-enum exit_code plan_run(struct plan *plan)
+static enum exit_code lock_and_run(struct plan *plan)
 {
 	bool needs_lock = !plan->best_effort && !plan->is_locked;
 	auto_close int lock = needs_lock ? plan_lock(plan) : -1;
@@ -480,14 +480,18 @@ enum exit_code plan_run(struct plan *plan)
 	return failed ? EXIT_PROBLEM : EXIT_OK;
 }
 
+enum exit_code plan_run(struct plan *plan)
+{
+	if (!plan_options.print)
+		return lock_and_run(plan);
+	plan_print(plan, stdout);
+	return EXIT_OK;
+}
+
 enum exit_code plan_conclude(struct plan *plan)
 {
-	enum exit_code code = EXIT_OK;
+	enum exit_code code = plan_run(plan);
 
-	if (plan_options.print)
-		plan_print(plan, stdout);
-	else
-		code = plan_run(plan);
 	if (code == EXIT_OK)
 		cli_report(plan->subject, "nothing is left to do for the interrupted command");
 	return code;
@@ -499,11 +503,7 @@ enum exit_code plan_execute(struct plan *plan)
 	enum exit_code code;
 
 	plan_warn_of_effects(plan);
-	if (plan_options.print) {
-		plan_print(plan, stdout);
-		return EXIT_OK;
-	}
-	code = cli_confirm(plan_options.yes, plan->confirm, stdout);
+	code = cli_confirm(plan_options.yes || plan_options.print, plan->confirm, stdout);
 	if (code == EXIT_OK && deadline_now() - since > CONFIRM_MS)
 		return cli_error(0, "run the command again",
 			"nothing was done: the plan is %lld minutes old",

@@ -40,8 +40,9 @@ int plan_await_lock(const struct plan *plan, const struct plan_lock *lock, long 
 enum exit_code plan_verify(const struct plan *plan);
 
 /*
- * Runs all steps. After a failure or a signal it rolls back, and returns EXIT_PROBLEM. The plan's
- * operation stays recorded unless the plan has finished, or nothing of any attempt is left.
+ * Runs all steps, or prints them with --print. After a failure or a signal it rolls back, and
+ * returns EXIT_PROBLEM. The operation stays recorded unless it has finished, or nothing of any
+ * attempt is left.
  */
 enum exit_code plan_run(struct plan *plan);
 

@@ -135,10 +135,6 @@ static enum exit_code back_up_guest(struct backup_run *run, struct listed_guest 
 		run->directory ? run->directory : "", run->options);
 	step->title = "backing up";
 	step->shows_output = true;
-	if (plan_options.print) {
-		plan_print(&plan, stdout);
-		return EXIT_OK;
-	}
 	code = plan_run(&plan);
 	run->interrupted = plan.interrupted;
 	return code;

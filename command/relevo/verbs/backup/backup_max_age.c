@@ -80,12 +80,8 @@ static enum exit_code store_limit(
 	if ((name && !guest) || fitness_require_quorum(cluster->cib) != EXIT_OK)
 		return EXIT_REFUSED;
 	plan_add_commands(&plan, self, build_command(guest, seconds));
-	if (plan_options.print) {
-		plan_print(&plan, stdout);
-		return EXIT_OK;
-	}
 	code = plan_run(&plan);
-	if (code == EXIT_OK)
+	if (code == EXIT_OK && !plan_options.print)
 		report_setting(guest, seconds);
 	return code;
 }
