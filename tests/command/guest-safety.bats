@@ -453,7 +453,7 @@ allow_list() { # HOST...
 	has "$(cat said)" 'kvm-03 is left out'
 }
 
-@test "change and remove do nothing beside a join, or after it has admitted a host" {
+@test "add, change and remove do nothing beside a join, or after it has admitted a host" {
 	shop "" "$(allow_list kvm-0{1,2,3})" 3
 	mv cib.xml joined.xml
 	shop "" "$(allow_list kvm-0{1,2})" 3
@@ -464,6 +464,8 @@ allow_list() { # HOST...
 	run -2 flock /run/relevo/plan-cluster@kvm-02 relevo change shop memory=64M --yes
 	has "$output" "changing the cluster's hosts on kvm-02"
 	cmp before.xml /etc/relevo/shop.xml
+	run -2 flock /run/relevo/plan-cluster@kvm-02 relevo add mail --image=system.qcow2 --folder="$WORK/shared" --yes
+	has "$output" "changing the cluster's hosts on kvm-02"
 
 	# The change of another VM is no obstacle, but a join could not get its lock meanwhile.
 	stand_in sync "flock -n /run/relevo/plan-cluster@kvm-01 true || touch $WORK/held"

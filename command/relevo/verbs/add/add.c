@@ -563,6 +563,7 @@ static void plan_free_paths(struct add *add)
 	struct commands check = { 0 };
 	bool is_unfinished = guest_is_unfinished(guest);
 
+	plan_share_lock(&add->plan, "cluster", "the cluster's hosts", guest->all);
 	if (creates_variables(add))
 		shell_add(&check, "relevo_check_absent %s", add->variables);
 	if (!is_unfinished)
