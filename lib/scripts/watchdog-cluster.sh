@@ -11,6 +11,7 @@
 set -eu
 
 PENDING=relevo-watchdog-pending
+SAVED_POLICY=relevo-leave-policy # by an interrupted join or leave, which has set freeze
 OWN="[starts-with(@id,'relevo-watchdog-')]"
 SETTLE_SECONDS=90
 
@@ -35,9 +36,12 @@ disarm() {
 	delete_all "//instance_attributes$OWN | //meta_attributes$OWN"
 	delete_option fencing-watchdog-timeout
 	delete_option stonith-watchdog-timeout
-	case $(get_option no-quorum-policy) in
+	saved=$(get_option $SAVED_POLICY)
+	case ${saved:-$(get_option no-quorum-policy)} in
 	suicide | fence) set_option no-quorum-policy stop ;;
+	*) [ -z "$saved" ] || set_option no-quorum-policy "$saved" ;;
 	esac
+	delete_option $SAVED_POLICY
 }
 
 # Pacemaker 3, feature set 3.20, calls it "fence" and warns of the older name.

@@ -1101,6 +1101,16 @@ print(*(one["what"] for one in json.load(sys.stdin)["findings"] if one["check"] 
 	is "$(grep '^# unfinished: relevo join' plan)" '# unfinished: relevo join h4'
 }
 
+@test "a new host does not get the id of another node in the CIB, and join says that it ends the policy ignore" {
+	property no-quorum-policy ignore
+	cluster 2
+	cibadmin --create --scope nodes --xml-text '<node id="3" uname="oldbox"/>'
+	plan join h3
+	grep -q 'nodeid: 4$' plan
+	grep 'no-quorum-policy will be stop' said
+	grep -q '^crm_attribute.*no-quorum-policy.*stop' plan
+}
+
 @test "a new host gets another UUID for libvirt only if another host has the same" {
 	local conf=/etc/libvirt/libvirtd.conf before
 	separate() { sh -ec "$(sed -n '/^relevo_[a-z_]*() ($/,/^)$/p' plan); relevo_separate_host_uuid $*"; }

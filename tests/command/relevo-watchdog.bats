@@ -190,3 +190,16 @@ except OSError:
 	run -0 relevo leave b --is-wiped --print
 	[[ $output == *'watchdog-cluster arm'* ]] || fail "$output"
 }
+
+@test "suspending the watchdog restores the policy that an interrupted join has saved, unless that would reset hosts" {
+	local saved
+	export CIB_file=$PWD/cib.xml
+	cibadmin --empty >cib.xml
+	for saved in demote:demote freeze:freeze suicide:stop; do
+		crm_attribute --name no-quorum-policy --update freeze
+		crm_attribute --name relevo-leave-policy --update "${saved%:*}"
+		/usr/libexec/relevo/watchdog-cluster disarm
+		[ "$(crm_attribute --quiet --query --name no-quorum-policy)" = "${saved#*:}" ]
+		run -105 crm_attribute --query --name relevo-leave-policy
+	done
+}

@@ -190,9 +190,11 @@ relevo_guard_cib() {
 
 # Reverts relevo_freeze_without_quorum, once the cluster has quorum again.
 relevo_restore_quorum_policy() (
-	policy=$(crm_attribute --quiet --name relevo-leave-policy --query 2>/dev/null) || exit 0
+	policy=$(crm_attribute --quiet --name relevo-leave-policy --query --default none)
+	[ "$policy" != none ] || exit 0
 	relevo_await_quorum
-	crm_attribute --quiet --name no-quorum-policy --update "$policy"
+	current=$(crm_attribute --quiet --name no-quorum-policy --query --default stop)
+	[ "$current" != freeze ] || crm_attribute --quiet --name no-quorum-policy --update "$policy"
 	crm_attribute --quiet --name relevo-leave-policy --delete
 )
 

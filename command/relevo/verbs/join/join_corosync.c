@@ -70,6 +70,10 @@ static int rate_node_id(const struct join *join, const char *conf, const char *n
 	for (int i = 0; i < count; i++)
 		if (hosts[i].number == number)
 			return -1;
+	cib_each_node (node, join->cib)
+		if (atoi(xml_get(node, "id")) == number &&
+			!host_name_equal(xml_get(node, "uname"), name))
+			return -1;
 	for (int i = 0; i < join->count; i++) {
 		const struct words lines = reply_lines(join->host[i].reply, "numbers");
 
@@ -336,20 +340,16 @@ static void plan_finish(struct join *join, const char *hosts)
 
 /*
  * When the expected votes grow, the cluster may lack quorum until the new nodes arrive. Its
- * resources keep running meanwhile with no-quorum-policy=freeze. The CIB keeps the policy that a
- * repeated join, or a leave, then restores. Older releases kept none.
+ * resources keep running meanwhile. A repeated join, or a leave, also restores the policy.
  */
-static void plan_quorum_policy(struct join *join, bool freeze)
+static void plan_freeze(struct join *join)
 {
-	const char *old = cib_property(join->cib, "no-quorum-policy");
-	bool is_leftover = join->is_resumed && strcmp(old, "freeze") == 0;
-	const char *policy = !*old || strcmp(old, "ignore") == 0 || is_leftover ? "stop" : old;
-	struct commands commands =
-		edit_option_if_unset("crm_config", "relevo-leave-policy", policy);
-
-	shell_append(&commands, freeze ? edit_cluster_option("no-quorum-policy", "freeze")
-				       : shell_command("relevo_restore_quorum_policy"));
-	plan_add_commands(&join->plan, join->self, commands);
+	if (strcmp(cib_property(join->cib, "no-quorum-policy"), "ignore") == 0) {
+		cli_report("warning", "no-quorum-policy will be stop instead of ignore");
+		plan_add_commands(
+			&join->plan, join->self, edit_cluster_option("no-quorum-policy", "stop"));
+	}
+	plan_add_step(&join->plan, join->self, "relevo_freeze_without_quorum");
 }
 
 /*
@@ -399,7 +399,7 @@ void join_plan_corosync(struct join *join)
 	if (join->cib)
 		plan_known_as_stopped(join);
 	if (may_lose_quorum)
-		plan_quorum_policy(join, true);
+		plan_freeze(join);
 	if (grows)
 		plan_earlier_hosts(join, &old_nodes, &new_nodes);
 	if (*new_nodes || reloads)
@@ -415,8 +415,8 @@ void join_plan_corosync(struct join *join)
 	plan_await_online(join, nodes);
 	if (*join_names(join, JOIN_SBD) && !in_maintenance)
 		plan_add_step(plan, join_names(join, JOIN_SBD), "relevo_check_sbd");
-	if (may_lose_quorum || (join->is_resumed && !in_maintenance))
-		plan_quorum_policy(join, false);
+	if (grows)
+		plan_add_step(plan, join->self, "relevo_restore_quorum_policy");
 	if (*new_nodes) /* a VM may be moving to a node that has returned */
 		join_plan_await_migrations(join);
 	plan_cluster_options(join);

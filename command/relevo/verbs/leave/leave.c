@@ -774,6 +774,11 @@ static void plan_removal(struct leave *leave)
 	if (leaves_last_host_unfenced(leave))
 		add_step(leave, leave->self, plan_set_fencing(leave->cib->doc, false));
 	plan_constraints(leave);
+	/* The marker in corosync.conf still shows the other hosts of an unfinished join. */
+	for (const struct activity *one = activities_read(leave->cib); one; one = one->next)
+		if (strcmp(one->name, "join") == 0 &&
+			words_contain(words_split(one->subject), name))
+			operation_supersede_key(leave->plan.operation, one->record.key);
 	add_step(leave, leave->remaining,
 		shell_command("relevo_remove_unused_password /etc/relevo/bmc-%s", name));
 	add_step(leave, leave->remaining, shell_command("relevo_ringd_forget %s", name));
