@@ -197,6 +197,8 @@ leave_waiting() { # WORDS
 	until_true 30 lab run a grep -q 'Begin?' /var/log/late
 }
 
+CHANGED="its configuration, nodes or resources are not as this command has read them"
+
 describe_cluster() {
 	local node
 	for node in a b c; do
@@ -226,34 +228,62 @@ is_refused_late() { # WORDS
 	is_refused_late "'a': its corosync.conf"
 }
 
-@test "a leave is refused if corosync.conf or the resources have changed before its confirmation" {
-	local element
+@test "a leave is refused if corosync.conf, an option or the place of a resource has changed before its confirmation" {
 	leave_waiting "leave c"
 	lab run a sh -c 'echo "# edited" >>/etc/corosync/corosync.conf'
 	is_refused_late "'a': its corosync.conf"
 	lab run a sed -i '$d' /etc/corosync/corosync.conf
-	for element in 'resources <primitive id="job" class="ocf" provider="pacemaker" type="Dummy"/>' \
-		'constraints <rsc_location id="job-not-c" rsc="job" node="c" score="-INFINITY"/>'; do
-		[[ $element == resources* ]] || lab run a crm_resource --resource job --ban --node c
-		lab wait-idle
-		leave_waiting "leave c"
-		lab run a cibadmin --create --scope "${element%% *}" --xml-text "${element#* }"
-		is_refused_late "'c' has started or stopped, or has other resources"
-	done
-	lab run a cibadmin --delete-all --force --xpath '//rsc_location[@rsc="job"]'
+
+	lab run a cibadmin --create --scope resources --xml-text '<primitive id="job" class="ocf" provider="pacemaker" type="Dummy"/>'
+	lab run a crm_resource --resource job --move --node b
+	lab wait-idle
+	lab run a crm_resource --resource job --clear
+	leave_waiting "leave c"
+	lab run a crm_attribute --name relevo-watchdog-pending --update 10
+	is_refused_late "$CHANGED"
+	lab run a crm_attribute --name relevo-watchdog-pending --delete
+
+	# This changes only the status section.
+	leave_waiting "leave c"
+	lab run a crm_attribute --node b --lifetime reboot --name fail-count-job#start_0 --update INFINITY
+	until_true 30 lab run a sh -c 'crm_mon -1 | grep -q "job.*Started [ac]"'
+	is_refused_late "$CHANGED"
 	lab run a cibadmin --delete --xml-text '<primitive id="job"/>'
 }
 
-@test "the replacement or removal of a host that is off is refused if it has returned before the confirmation" {
-	local words
-	for words in "join b --no-watchdog" "leave b"; do
-		lab run b systemctl stop pacemaker
-		until_true 30 online a "a c"
-		leave_waiting "$words"
-		lab run b systemctl start pacemaker
-		until_true 30 online a "a b c"
-		is_refused_late "'b' has started or stopped"
-	done
+@test "a join or leave is refused if a host has returned or stopped before its confirmation" {
+	lab run b systemctl stop pacemaker corosync
+	until_true 30 online a "a c"
+	leave_waiting "join b --no-watchdog"
+	lab run b systemctl start corosync pacemaker
+	until_true 30 online a "a b c"
+	is_refused_late "$CHANGED"
+	lab wait-idle
+	leave_waiting "leave c"
+	lab run b systemctl stop pacemaker corosync
+	until_true 30 online a "a c"
+	is_refused_late "$CHANGED"
+	lab run b systemctl start corosync pacemaker
+	until_true 30 online a "a b c"
+}
+
+@test "a change of the configuration also stops a leave with --yes, but a timer's record stops none" {
+	lab run a install -D /dev/stdin /run/late/flock <<-'END'
+		#!/bin/sh
+		crm_attribute --name batch-limit --update 9
+		exec /usr/bin/flock "$@"
+	END
+	lab run a touch /run/relevo/plan-cluster@a.step
+	run -2 lab run a sh -c 'PATH=/run/late:$PATH relevo leave c --yes'
+	[[ $output == *"$CHANGED"* ]] || fail "$output"
+	lab run a crm_attribute --name batch-limit --delete
+	lab wait-idle
+	leave_waiting "leave c"
+	lab run a crm_attribute --set-name relevo-notified --name relevo-notified-mail --update '1 0'
+	lab run a sh -c 'echo y >/run/answer'
+	until_true 60 lab run a grep -q '^ended' /var/log/late
+	lab run a grep -q '^ended 0' /var/log/late
+	lab run a cibadmin --delete --xml-text '<cluster_property_set id="relevo-notified"/>'
 }
 
 policy() {
@@ -261,12 +291,13 @@ policy() {
 }
 
 @test "after an interrupted join, a leave or a repeated join restores the administrator's no-quorum-policy" {
-	lab run a relevo leave c --yes
 	lab run a crm_attribute --name no-quorum-policy --update demote
 	# shellcheck disable=SC2086
-	cut_off "adding the new hosts" join b --vote=c $BMCS
+	cut_off "adding the new hosts" join b c $BMCS
 	[ "$(policy)" = freeze ]
+	lab run a cibadmin --query --xpath '//nvpair[starts-with(@name,"relevo-unfinished-host.set-")]'
 	lab run a relevo leave c --yes
+	run -105 lab run a cibadmin --query --xpath '//nvpair[starts-with(@name,"relevo-unfinished-")]'
 	[ "$(policy)" = demote ]
 	run -1 lab run b grep unfinished /etc/corosync/corosync.conf
 	# shellcheck disable=SC2086
@@ -274,7 +305,12 @@ policy() {
 	join b --vote=c
 	[ "$(policy)" = demote ]
 	run -105 lab run a crm_attribute --query --name relevo-leave-policy
-	lab run a crm_attribute --name no-quorum-policy --update stop
+	lab run a crm_attribute --name relevo-leave-policy --update demote
+	lab run a crm_attribute --name no-quorum-policy --update stop # by hand, before the command is repeated
+	lab run a sed -i '1i # unfinished: relevo join c' /etc/corosync/corosync.conf
+	join b --vote=c
+	[ "$(policy)" = stop ]
+	run -105 lab run a crm_attribute --query --name relevo-leave-policy
 }
 
 # bats test_tags=night

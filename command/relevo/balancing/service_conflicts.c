@@ -4,7 +4,8 @@
 
 #include "balancing/service_resources.h"
 #include "cli/common.h"
-#include "remote/plan_cluster.h"
+#include "remote/plan.h"
+#include "remote/shell.h"
 
 #define FIRST_PEERS_PORT 10240
 
@@ -146,15 +147,28 @@ void service_choose_peers_port(struct service *service)
 
 void service_require_same_cib(const xmlNode *cib, struct plan *plan, bool with_vms)
 {
-	struct words values = { 0 };
+	const char *test = "";
+	int services = 0, vms = 0;
 
-	words_add(&values, "count(//crm_config/*[starts-with(@id,'" SERVED_SETTINGS "')])");
+	served_each (service, cib) {
+		const char *state = served_setting(&service, "state");
+
+		services++;
+		test = arena_printf("%s and string(crm_config/*/nvpair[@name='" SERVED_SETTINGS
+				    "%s.state']/@value)='%s'",
+			test, service.name, state);
+	}
+	cib_each_primitive (primitive, cib)
+		vms += xml_is(primitive, "type", "domain");
 	if (with_vms)
-		words_add(&values, "count(//resources//primitive[@type='domain'])");
-	served_each (service, cib)
-		words_add(&values, arena_printf("//crm_config/*/nvpair[@name='" SERVED_SETTINGS
-						"%s.state']/@value",
-					   service.name));
-	plan_require_same_values(
-		plan, cib, &values, "its services or VMs are not those that this command has read");
+		test = arena_printf(
+			"%s and count(resources//primitive[@type='domain'])=%d", test, vms);
+	plan_add_check(plan, plan->self, "the cluster has changed",
+		shell_command("relevo_check_same_cib %s %s",
+			arena_printf(
+				"/cib/configuration[count(crm_config/*[starts-with(@id,'" SERVED_SETTINGS
+				"')])=%d%s]/nodes",
+				services, test),
+			"its services or VMs are not those that this command has read"))
+		->needs_locks = true;
 }

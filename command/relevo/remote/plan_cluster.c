@@ -2,9 +2,8 @@
 /* plan_cluster: turns the cluster's state into the hosts of a plan. */
 #include "remote/plan_cluster.h"
 
-#include <libxml/xpath.h>
-
 #include "cli/common.h"
+#include "cli/subcommand.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/resource_status.h"
@@ -68,31 +67,21 @@ void plan_require_same_corosync_conf(struct plan *plan, const char *hosts, const
 	check->needs_locks = true;
 }
 
-void plan_require_same_values(struct plan *plan, const xmlNode *cib,
-	const struct words *expressions, const char *difference)
+/*
+ * Only a prompt leaves the cluster time to change by itself. A script must also be able to call a
+ * command while the cluster is still acting on the last one.
+ */
+void plan_require_same_cluster(struct plan *plan)
 {
-	const char *all = arena_printf("concat(%s,'')", words_join(expressions, ",' ',"));
-	xmlXPathContext *context = xmlXPathNewContext(cib->doc);
-	xmlXPathObject *values = xmlXPathEval((const xmlChar *)all, context);
+	const char *scope = plan_options.yes ? "configuration" : "all";
+	auto_free char *sum = NULL;
 
+	if (!plan_options.print)
+		sum = host_run(plan->self, plan->self,
+			shell_command("relevo_sum_cluster %s", scope), cli_options.timeout, NULL);
 	plan_add_check(plan, plan->self, "the cluster has changed",
-		shell_command("relevo_check_same_cib %s %s",
-			arena_printf("/cib/configuration/nodes[%s='%s']", all,
-				values ? (const char *)values->stringval : ""),
-			difference))
+		shell_command("relevo_check_same_cluster %s %s", scope, sum ? sum : "unknown"))
 		->needs_locks = true;
-	xmlXPathFreeObject(values);
-	xmlXPathFreeContext(context);
-}
-
-void plan_require_same_node(struct plan *plan, const xmlNode *cib, const char *node)
-{
-	const char *values[] = { "count(//primitive)",
-		arena_printf("count(//constraints//*[@node='%s' or @value='%s'])", node, node),
-		arena_printf("count(//node_state[@uname='%s'][@crmd='online' or @crmd>0])", node) };
-
-	plan_require_same_values(plan, cib, &(struct words){ values, ARRAY_SIZE(values) },
-		arena_printf("'%s' has started or stopped, or has other resources", node));
 }
 
 /*

@@ -26,16 +26,14 @@ const char *plan_host_list(const struct cluster_state *cluster, node_set nodes);
 enum exit_code plan_check_hosts(int count);
 enum exit_code plan_check_host_count(node_set nodes);
 
-/*
- * A plan is made before it has its locks. Under the locks, these refuse it if the hosts'
- * corosync.conf is no longer `conf`, or if an XPath expression has another value than in `cib`.
- */
+/* Refuses the plan under its locks if the hosts' corosync.conf is no longer `conf`. */
 void plan_require_same_corosync_conf(struct plan *plan, const char *hosts, const char *conf);
-void plan_require_same_values(struct plan *plan, const xmlNode *cib,
-	const struct words *expressions, const char *difference);
 
-/* The same if a node has started or stopped, or if the resources that it may run have changed. */
-void plan_require_same_node(struct plan *plan, const xmlNode *cib, const char *node);
+/*
+ * The same for any change of the CIB's configuration, and after a prompt also of the nodes' states,
+ * the resources' places or the votes. Call it before the cluster is read.
+ */
+void plan_require_same_cluster(struct plan *plan);
 
 /* The commands that enable or disable fencing. `cib` is NULL for a cluster that is yet to start. */
 struct commands plan_set_fencing(const xmlDoc *cib, bool is_enabled);

@@ -63,6 +63,21 @@ relevo_check_same_cib() (
 	relevo_cib_has "$1" || relevo_fail "$2 (run the command again)"
 )
 
+# configuration|all: prints a checksum of the cluster, without the records that relevo's timers write.
+relevo_sum_cluster() (
+	state=$(cibadmin --query --scope configuration)
+	[ "$1" = configuration ] ||
+		state="$state$(crm_mon -1 --exclude=all --include=nodes,resources)$(corosync-quorumtool -s | grep '^Total votes' || :)"
+	printf '%s\n' "$state" | grep -vE '^ *</|id="[^"]*relevo-(notified|last-|health-)' | cksum | tr -d '\n'
+)
+
+# configuration|all CHECKSUM
+relevo_check_same_cluster() (
+	sum=$(relevo_sum_cluster "$1")
+	[ "$sum" = "$2" ] ||
+		relevo_fail 'its configuration, nodes or resources are not as this command has read them (run the command again)'
+)
+
 # XPATH...: deletes the matching elements, if there are any.
 relevo_cib_delete() (
 	for xpath; do

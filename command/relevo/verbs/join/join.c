@@ -299,6 +299,7 @@ static enum exit_code read_cluster(struct join *join)
 {
 	xmlDoc *monitor;
 
+	plan_require_same_cluster(&join->plan);
 	if (!session_read(&join->document, &monitor))
 		return cli_error(0, "systemctl start corosync pacemaker", "nothing was done: %s",
 			session_why());
@@ -515,8 +516,6 @@ static enum exit_code make_plan(struct join *join)
 		if (host->is_node)
 			plan_require_same_corosync_conf(
 				&join->plan, host->name, reply_text(host->reply, "ring"));
-	if (join->is_replacement)
-		plan_require_same_node(&join->plan, join->cib, join->joining->name);
 	join_plan_holds(join);
 	if (join->needs_confirmation)
 		plan_confirm_fencing(join);

@@ -844,11 +844,13 @@ static enum exit_code read_cluster(struct leave *leave)
 {
 	xmlDoc *cib, *monitor;
 
+	leave->self = session_self();
+	leave->plan = (struct plan){ .subject = "cluster", .self = leave->self };
+	plan_require_same_cluster(&leave->plan);
 	if (!session_read(&cib, &monitor))
 		return session_refuse();
 	leave->cib = xmlDocGetRootElement(cib);
 	leave->status = monitor_status(monitor);
-	leave->self = session_self();
 	leave->conf = corosync_conf_load();
 	return leave->conf ? EXIT_OK : cli_error(errno, NULL, "cannot read '" COROSYNC_CONF "'");
 }
@@ -859,7 +861,6 @@ static enum exit_code remove_host(struct leave *leave)
 
 	leave->plan.hosts = leave->remaining;
 	plan_require_same_corosync_conf(&leave->plan, leave->self, leave->conf);
-	plan_require_same_node(&leave->plan, leave->cib, leave->name);
 	if (!leave->is_removed)
 		code = check_host(leave);
 	else if (leave->plan.operation->is_repeated)
@@ -888,7 +889,6 @@ static enum exit_code run_leave(char *const operands[])
 		return EXIT_REFUSED;
 	leave.name = operands[0];
 	code = read_cluster(&leave);
-	leave.plan = (struct plan){ .subject = "cluster", .self = leave.self };
 	if (code == EXIT_OK)
 		code = find_remaining_hosts(&leave);
 	if (code == EXIT_OK)
