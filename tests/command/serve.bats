@@ -111,6 +111,27 @@ FILE=/etc/relevo/www.cfg
 	[ "$(cat kvm-02/www.cfg)" = global ]
 }
 
+@test "a plan is refused if a VM, a service or a service's settings have changed before it has its lock" {
+	local state edit
+	with_hosts 2 web1=192.0.2.151
+	relevo serve "${WWW[@]}" --yes
+	cp cib.xml read.xml
+	cp $FILE before.cfg
+	state=$(in_cib '//crm_config/*[nvpair[contains(@name,"www.state")]]/@id')
+	mkdir -p /run/relevo
+	touch /run/relevo/plan-www@kvm-01.step
+	for edit in "s|<resources>|&<primitive id='web2' class='ocf' provider='relevo' type='domain'/>|" \
+		"s|<crm_config>|&<cluster_property_set id='${state/www/mail}'/>|" \
+		's|www.state" value="|&0|'; do
+		sed "$edit" read.xml >changed.xml
+		cp read.xml cib.xml
+		stand_in flock "cp $WORK/changed.xml $WORK/cib.xml; exec /usr/bin/flock \"\$@\""
+		run -2 relevo change www port=81 to=+192.0.2.160:80 --yes
+		has "$output" 'nothing was done' 'its services or VMs'
+		cmp before.cfg $FILE
+	done
+}
+
 @test "a change does not stop or delete what is still in use" {
 	with_hosts 2 web1=192.0.2.151
 	make_certificate one
