@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* format: sizes and durations in human-readable units. */
+/* format: sizes, durations and dates for people. */
 #include "cli/format.h"
 
+#include "base/state.h"
 #include "cli/arena.h"
 
 const char *format_size(long long bytes)
@@ -30,4 +31,9 @@ const char *format_age(long long seconds)
 		return arena_printf("%lld h", hours);
 	return hours % 24 ? arena_printf("%lld d %lld h", days, hours % 24)
 			  : arena_printf("%lld d", days);
+}
+
+const char *format_date(long long time)
+{
+	return problem_time((time_t)time, arena_alloc(PROBLEM_TIME_MAX));
 }

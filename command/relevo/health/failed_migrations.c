@@ -2,8 +2,8 @@
 /* failed_migrations: a failed migration has no "last_failure" record. */
 #include "health/failed_migrations.h"
 
-#include "base/state.h"
 #include "cli/common.h"
+#include "cli/format.h"
 #include "cluster/cluster_state.h"
 #include "cluster/history.h"
 #include "health/problem.h"
@@ -67,9 +67,8 @@ static void report_failure(
 	const char *id = xml_get(record->parent, "id"), *reason = xml_get(record, "exit-reason");
 	const char *host = finder->query->cluster.node[node].name;
 	const struct problem_subject subject = about_resource_on(id, node_set_of(node));
-	char when[PROBLEM_TIME_MAX];
+	const char *when = format_date(read_end(record));
 
-	problem_time(read_end(record), when);
 	if (state == FAILURE_RECENT) {
 		advise_cleanup(finder,
 			"The system log of that node shows why. This clears the failure.", id);
@@ -96,15 +95,13 @@ void find_failed_migrations(struct finder *finder, long long now)
 
 void show_past_migrations(const struct cluster_state *cluster, long long now, FILE *to)
 {
-	char when[PROBLEM_TIME_MAX];
-
 	for (int i = 0; i < cluster->nodes; i++)
 		for (const xmlNode *one = NULL;
 			(one = next_failure(cluster, i, one, now, FAILURE_PAST));) {
 			const char *reason = xml_get(one, "exit-reason");
 
 			cli_print_line(to, "(%s: " FAILURE_FORMAT ")", xml_get(one->parent, "id"),
-				cluster->node[i].name, problem_time(read_end(one), when),
+				cluster->node[i].name, format_date(read_end(one)),
 				*reason ? ": " : "", reason);
 		}
 }

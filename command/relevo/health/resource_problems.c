@@ -2,7 +2,6 @@
 /* resource_problems: finds degraded, unmanaged and failed resources, each with a remedy. */
 #include "health/resource_problems.h"
 
-#include "base/state.h"
 #include "cli/common.h"
 #include "cli/format.h"
 #include "cluster/data_records.h"
@@ -124,11 +123,10 @@ static node_set find_listed_nodes(const struct cluster_state *cluster, const cha
 static void find_failed_verification(struct finder *finder, const struct cluster_drbd *mirror)
 {
 	struct verify_record record = verify_record_read(mirror->primitive);
-	char when[PROBLEM_TIME_MAX];
+	const char *when = format_date(record.time);
 
 	if (record.result != VERIFY_DIFFERENT && record.result != VERIFY_UNREADABLE)
 		return;
-	problem_time((time_t)record.time, when);
 	set_advice(finder,
 		"Look for errors of the disks in the kernel logs of both hosts. This compares the replicas again, and names the command that repairs one.",
 		"relevo", "verify", mirror->resource, NULL);
@@ -182,9 +180,8 @@ void find_failed_actions(struct finder *finder)
 
 		for (const xmlNode *one = history_next_failure(state, NULL); one;
 			one = history_next_failure(state, one)) {
-			char when[PROBLEM_TIME_MAX];
+			const char *when = format_date(atoll(xml_get(one, "last-rc-change")));
 
-			problem_time((time_t)atoll(xml_get(one, "last-rc-change")), when);
 			advise_cleanup(finder,
 				"After the cause is fixed, this clears the failure so that the cluster tries again.",
 				xml_get(one->parent, "id"));

@@ -7,12 +7,11 @@
 #include "cli/format.h"
 #include "cluster/data_records.h"
 #include "health/problem.h"
-#include "report/status_format.h"
 
 static void report_backup(struct finder *finder, const xmlNode *primitive, enum backup_age age)
 {
 	const char *id = xml_get(primitive, "id");
-	const char *when = status_time(backup_record_read(primitive));
+	const char *when = format_date(backup_record_read(primitive));
 	const char *limit = format_age(backup_max_age(primitive));
 
 	switch (age) {

@@ -12,6 +12,7 @@
 
 #include "base/digest.h"
 #include "cli/common.h"
+#include "cli/format.h"
 #include "cli/plain.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
@@ -89,7 +90,7 @@ static void print_head(enum mood mood, const char *verdict, long long now, FILE 
 	fprintf(to, "<style>%s</style>\n</head>\n<body>\n", style);
 	html_printf(to, "<header class=\"%s\">\n<h1><span>%s</span> %s</h1>\n", moods[mood].name,
 		moods[mood].sign, verdict);
-	fprintf(to, "<p>Seen at <time data-at=\"%lld\">%s %s</time>", now, status_time(now), zone);
+	fprintf(to, "<p>Seen at <time data-at=\"%lld\">%s %s</time>", now, format_date(now), zone);
 	html_printf(to,
 		" from %s <a href=\"\">Refresh</a></p>\n<p id=\"stale\" role=\"alert\" hidden></p>\n",
 		host.nodename);

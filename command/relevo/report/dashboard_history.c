@@ -9,6 +9,7 @@
 
 #include "base/file.h"
 #include "cli/common.h"
+#include "cli/format.h"
 #include "cli/quote.h"
 #include "cluster/cluster_state.h"
 #include "report/drill_report.h"
@@ -145,7 +146,7 @@ static int print_event(const struct day *day, int first, FILE *to)
 	int i = first;
 
 	html_printf(to, "<li class=\"%s\">%s ", kinds[one->kind].name,
-		status_time((long long)one->begin));
+		format_date((long long)one->begin));
 	for (; i < day->count && day->all[i].kind == one->kind &&
 		day->all[i].begin - one->begin <= GROUPING_INTERVAL;
 		i++) {
@@ -234,7 +235,7 @@ static void print_months(const json_t *outage_log, long long now, FILE *to)
 		if (strcmp(month_name((double)now, back, month), first) >= 0)
 			print_month(json_object_get(all, month), month, most, to);
 	html_printf(to, "</table>\n<p class=\"advice\">Counted since %s.</p>\n",
-		status_time(outage_log_began(outage_log)));
+		format_date(outage_log_began(outage_log)));
 }
 
 /* The content of a file of the last drill; NULL if it cannot be read. */

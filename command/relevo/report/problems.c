@@ -10,6 +10,7 @@
 
 #include "base/key_table.h"
 #include "cli/common.h"
+#include "cli/format.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/forecast.h"
@@ -27,7 +28,6 @@
 #include "report/power_state.h"
 #include "report/status_activities.h"
 #include "report/status_backends.h"
-#include "report/status_format.h"
 #include "report/status_memory.h"
 
 #define NAMES_SHOWN 6 /* services that are named when several share a problem */
@@ -79,7 +79,7 @@ static void find_failed_delivery(struct finder *finder, int node)
 		"relevo", "notify", "--test", NULL);
 	report_problem(finder, PROBLEM_NOTIFIER,
 		about_node(finder, finder->query->cluster.node[node].name),
-		"cannot deliver a notification since %s: %s", status_time(notifier.failing_since),
+		"cannot deliver a notification since %s: %s", format_date(notifier.failing_since),
 		notifier.reason);
 }
 

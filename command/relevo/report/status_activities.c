@@ -91,7 +91,7 @@ static void report_operation(struct finder *finder, const struct activity *one)
 	report_problem(finder, PROBLEM_UNFINISHED,
 		(struct problem_subject){ .about = plain_text(one->subject) },
 		"relevo %s has not finished: it began on %s at %s, and no longer reports that it runs",
-		plain_text(one->name), plain_text(one->owner), status_time(one->record.time));
+		plain_text(one->name), plain_text(one->owner), format_date(one->record.time));
 }
 
 static bool has_unrecorded_join(const struct cluster_query *query)
@@ -160,11 +160,11 @@ static void show_operation(const struct cluster_query *query, const struct activ
 
 	if (one->state == OPERATION_RUNNING) {
 		fprintf(to, "(%s: relevo %s has been running on %s since %s.)\n", subject, name,
-			plain_text(one->owner), status_time(one->record.time));
+			plain_text(one->owner), format_date(one->record.time));
 	} else if (one->state == OPERATION_UNKNOWN) {
 		fprintf(to,
 			"(%s: relevo %s began on %s at %s. Whether it still runs is unknown, because pacemaker-attrd did not answer.)\n",
-			subject, name, plain_text(one->owner), status_time(one->record.time));
+			subject, name, plain_text(one->owner), format_date(one->record.time));
 	} else if (*one->finish) {
 		fprintf(to, "%sTo finish relevo %s, %s:\n    %s\n", find_warning(one), name,
 			describe_place(query, one), plain_text(one->finish));
@@ -324,7 +324,7 @@ void find_interrupted_relocations(struct finder *finder, long long now)
 	report_problem(finder, PROBLEM_UNFINISHED,
 		(struct problem_subject){ .about = one->subject },
 		"a %s was interrupted: it began on %s at %s", one->name, one->owner,
-		status_time(one->marker.begun));
+		format_date(one->marker.begun));
 }
 
 void status_print_relocations(const struct cluster_state *cluster, long long now, FILE *to)

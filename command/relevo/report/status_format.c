@@ -2,7 +2,6 @@
 /* status_format: the texts that `relevo status` and the dashboard share. */
 #include "report/status_format.h"
 
-#include "base/state.h"
 #include "cli/common.h"
 #include "cli/plain.h"
 #include "cluster/cluster_query.h"
@@ -13,11 +12,6 @@
 #include "cluster/resource_status.h"
 #include "cluster/votes.h"
 #include "ring/ring_ask.h"
-
-const char *status_time(long long time)
-{
-	return problem_time((time_t)time, arena_alloc(PROBLEM_TIME_MAX));
-}
 
 const char *status_nodes(const struct cluster_state *cluster, node_set set, size_t size)
 {

@@ -10,9 +10,6 @@
 
 #define CELL 512 /* the most bytes that a cell of a table takes */
 
-/* A time(2) in local time: "2026-12-19 22:04:05". */
-const char *status_time(long long time);
-
 /* "a, b"; or "a, b and 7 more" if not all fit into `size` bytes. */
 const char *status_nodes(const struct cluster_state *cluster, node_set set, size_t size);
 

@@ -327,7 +327,7 @@ static void show_outages(const json_t *outage_log, long long now, FILE *to)
 		if (strcmp(month, first) > 0)
 			show_month(downtimes, arena_printf("in %s", month), to);
 		else if (strcmp(month, first) == 0)
-			show_month(downtimes, arena_printf("since %.10s", status_time(began)), to);
+			show_month(downtimes, arena_printf("since %.10s", format_date(began)), to);
 	}
 }
 

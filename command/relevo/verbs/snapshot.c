@@ -241,7 +241,6 @@ static enum exit_code create_snapshot(struct plan *plan, const struct guest *gue
 {
 	static struct snapshot_parts parts;
 	long long old = snapshot_record_read(guest->primitive).time, now = time(NULL);
-	char when[PROBLEM_TIME_MAX];
 	enum exit_code code;
 
 	if (old && words_contain(&plan->operation->earlier_notes, arena_printf("%lld", old)))
@@ -251,7 +250,7 @@ static enum exit_code create_snapshot(struct plan *plan, const struct guest *gue
 			arena_printf("a VM has only one; relevo snapshot %s --delete deletes it",
 				guest->name),
 			"'%s' has a snapshot of %s", guest->name,
-			old ? problem_time((time_t)old, when) : "a newer relevo");
+			old ? format_date(old) : "a newer relevo");
 	if (drbd_check_not_moving(guest) != EXIT_OK ||
 		vm_snapshot_find_parts(guest, &parts) != EXIT_OK ||
 		snapshot_check(plan, guest, &parts) != EXIT_OK || plan_verify(plan) != EXIT_OK)
@@ -279,7 +278,6 @@ static bool has_volumes(const struct guest *guest)
 static enum exit_code delete_snapshot(struct plan *plan, const struct guest *guest)
 {
 	long long old = snapshot_record_read(guest->primitive).time;
-	char when[PROBLEM_TIME_MAX];
 	struct plan_step *step;
 	enum exit_code code;
 
@@ -293,7 +291,7 @@ static enum exit_code delete_snapshot(struct plan *plan, const struct guest *gue
 	step->title = "deleting the LVM snapshots";
 	if (!plan_options.print)
 		printf("%s keeps its present data, and loses the snapshot of %s.\n", guest->name,
-			old ? problem_time((time_t)old, when) : "an interrupted command");
+			old ? format_date(old) : "an interrupted command");
 	code = plan_execute(plan);
 	if (code == EXIT_OK && !plan_options.print)
 		cli_report(guest->name, "its snapshot is deleted");

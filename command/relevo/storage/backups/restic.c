@@ -8,8 +8,8 @@
 
 #include "base/child.h"
 #include "base/json.h"
-#include "base/state.h"
 #include "cli/common.h"
+#include "cli/format.h"
 #include "cluster/data_records.h"
 
 #define TAG      "relevo"
@@ -126,7 +126,6 @@ enum exit_code restic_find(const char *guest, const char *id, const char **ret_i
 	json_auto_t *list = query("restic snapshots --json --no-lock --quiet --tag=" TAG);
 	const char *path = arena_printf("/%s.tar", guest);
 	const json_t *latest = NULL;
-	char when[PROBLEM_TIME_MAX];
 
 	if (!list)
 		return EXIT_REFUSED;
@@ -147,13 +146,13 @@ enum exit_code restic_find(const char *guest, const char *id, const char **ret_i
 	if (!latest)
 		return cli_error(0, hint, "the repository has no backup of '%s'%s%s", guest,
 			id ? " with the id " : "", id ? id : "");
-	problem_time((time_t)read_time(latest), when);
 	if (!id && record_is_in_future((long long)read_time(latest), time(NULL)))
 		return cli_error(0, hint,
 			"a backup of '%s' is dated in the future, %s, so the latest is unknown",
-			guest, when);
+			guest, format_date(read_time(latest)));
 	*ret_id = arena_printf("%s", json_member(latest, "id"));
-	cli_report(guest, "using the backup %.*s of %s", SHORT_ID, *ret_id, when);
+	cli_report(guest, "using the backup %.*s of %s", SHORT_ID, *ret_id,
+		format_date(read_time(latest)));
 	return EXIT_OK;
 }
 

@@ -6,6 +6,7 @@
 #include "base/value.h"
 #include "cib/corosync_conf.h"
 #include "cli/common.h"
+#include "cli/format.h"
 #include "cli/plain.h"
 #include "cli/subcommand.h"
 #include "cluster/host_health/host_report.h"
@@ -16,7 +17,6 @@
 #include "remote/reply.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
-#include "report/status_format.h"
 #include "verbs/log/log_timeline.h"
 #include "verbs/subcommands.h"
 
@@ -266,9 +266,9 @@ static const char *group_subjects(struct log_event *first)
 static void print_text(const struct history *history, struct log_event *events)
 {
 	if (!events)
-		printf("No events since %s.\n", status_time(history->since));
+		printf("No events since %s.\n", format_date(history->since));
 	for (struct log_event *event = events; event; event = event->next) {
-		plain_print(stdout, arena_printf("%s  %s%s %s", status_time(event->ms / 1000),
+		plain_print(stdout, arena_printf("%s  %s%s %s", format_date(event->ms / 1000),
 					    is_of_replica(event) ? "DRBD " : "",
 					    group_subjects(event), event->text));
 		putchar('\n');
@@ -326,7 +326,7 @@ static enum exit_code print_history(struct history *history, const char *name)
 		words_add(&history->warnings,
 			arena_printf(
 				"there are too many events, so the older ones, before %s, are left out (the nodes' logs have them)",
-				status_time(history->since)));
+				format_date(history->since)));
 	/* A service may be called like a node without its domain. */
 	if (node && (cib_knows_node(history->cib, name) || !is_known(history, name)))
 		name = node;

@@ -3,6 +3,7 @@
 #include "verbs/notify/notify_message.h"
 
 #include "cli/common.h"
+#include "cli/format.h"
 #include "cli/plain.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
@@ -50,7 +51,7 @@ static const char *describe_failover(
 
 		if (!fencing_is_new(last, node->fenced))
 			continue;
-		add_line(to, "%s was fenced at %s.", node->name, status_time(node->fenced));
+		add_line(to, "%s was fenced at %s.", node->name, format_date(node->fenced));
 		first = first && first < node->fenced ? first : node->fenced;
 		node_set_add(&fenced, i);
 	}

@@ -4,8 +4,8 @@
  * does not change by that, so the command can be repeated on any host of the VM.
  */
 
-#include "base/state.h"
 #include "cli/common.h"
+#include "cli/format.h"
 #include "cli/prompt.h"
 #include "cli/subcommand.h"
 #include "cli/xml_edit.h"
@@ -75,10 +75,9 @@ static enum exit_code confirm(const struct rollback *rollback)
 {
 	const char *name = rollback->guest.name;
 	bool boots = !options.stopped && !rollback->rewrite.keeps_generation;
-	char when[PROBLEM_TIME_MAX];
 
 	printf("%s returns to its snapshot of %s, and loses all that it has written since.\n", name,
-		problem_time((time_t)rollback->time, when));
+		format_date(rollback->time));
 	if (*rollback->guest.on)
 		printf("It will be stopped%s.\n", boots ? ", and boots afterwards" : "");
 	else if (boots && rollback->rewrite.starts)
