@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup.h"
 #include "base/file.h"
 #include "base/xml.h"
 #include "cib/cib.h"
@@ -142,6 +143,20 @@ int corosync_conf_hosts(const char *text, struct corosync_node ret[], int most)
 			parse_pair(&ret[count - 1], &line, links);
 	}
 	return count;
+}
+
+bool corosync_conf_lists(const char *text, const char *address)
+{
+	int count = corosync_conf_count(text);
+	auto_free struct corosync_node *nodes = calloc((size_t)count + 1, sizeof(*nodes));
+
+	if (!nodes)
+		abort();
+	count = corosync_conf_hosts(text, nodes, count);
+	for (int i = 0; i < count; i++)
+		if (strcmp(nodes[i].address[0], address) == 0)
+			return true;
+	return false;
 }
 
 /* Splits a path into its section and its last component. */

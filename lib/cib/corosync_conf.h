@@ -34,6 +34,9 @@ int corosync_conf_count(const char *text);
 /* Reads the first `most` nodes of the node list, and returns how many it has read. */
 int corosync_conf_hosts(const char *text, struct corosync_node ret[], int most);
 
+/* True if a node of the node list has this address on its first link. */
+bool corosync_conf_lists(const char *text, const char *address);
+
 /* The value of a key by its path, "totem.cluster_name", in `ret`; false if there is none. */
 bool corosync_conf_get(const char *text, const char *key, char ret[256]);
 

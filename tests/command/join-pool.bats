@@ -1111,6 +1111,28 @@ print(*(one["what"] for one in json.load(sys.stdin)["findings"] if one["check"] 
 	grep -q '^crm_attribute.*no-quorum-policy.*stop' plan
 }
 
+@test "leave erases a host that is off only if its corosync.conf still belongs to this cluster" {
+	cluster 3
+	cibadmin --modify --xml-text '<node_state id="3" in_ccm="false" crmd="offline" join="down" expected="down"/>'
+	plan leave h3
+	grep -qx relevo_forget_cluster plan
+	sed -i 's/192.0.2.\([12]\)$/192.0.2.1\1/' host/h3/corosync/corosync.conf
+	plan leave h3
+	run -1 grep -e relevo_forget_cluster -e '^# on.* h3' plan
+	rm host/h3/corosync/corosync.conf # by an interrupted leave
+	plan leave h3
+	grep -qx relevo_forget_cluster plan
+}
+
+@test "join checks that a host is not running before it confirms its fencing" {
+	cluster 3
+	cibadmin --modify --xml-text '<node_state id="3" in_ccm="false" crmd="offline" join="down" expected="member"/>'
+	rm host/h3/corosync/corosync.conf
+	plan join h3 --is-off
+	is "$(grep -oE '^(relevo_check_not_member 192.0.2.1|stonith_admin --confirm h3)$' plan | xargs)" \
+		'relevo_check_not_member 192.0.2.1 stonith_admin --confirm h3'
+}
+
 @test "a new host gets another UUID for libvirt only if another host has the same" {
 	local conf=/etc/libvirt/libvirtd.conf before
 	separate() { sh -ec "$(sed -n '/^relevo_[a-z_]*() ($/,/^)$/p' plan); relevo_separate_host_uuid $*"; }

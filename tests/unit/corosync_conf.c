@@ -30,6 +30,9 @@ static void test_reads(void)
 	same(corosync_conf_hosts(crm, hosts, 4), 1, "the hosts are counted");
 	same_text(hosts[0].name, "kvm1", "a host has its name");
 	same_text(hosts[0].address[0], "192.0.2.1", "and its address");
+	ok(corosync_conf_lists(crm, "192.0.2.1"), "a node is found by its address");
+	ok(!corosync_conf_lists(crm, "192.0.2.") && !corosync_conf_lists("", "192.0.2.1"),
+		"but not by a part of it, nor in an empty file");
 	ok(corosync_conf_get(crm, "totem.token", value), "a key is found by its path");
 	same_text(value, "5000", "and its value is read without a carriage return");
 	ok(!corosync_conf_get(crm, "totem.linknumber", value),

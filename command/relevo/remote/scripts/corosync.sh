@@ -62,6 +62,12 @@ relevo_disable_units() (
 	done
 )
 
+relevo_print_identity() (
+	uname -n
+	relevo_part conf
+	[ ! -e /etc/corosync/corosync.conf ] || cat /etc/corosync/corosync.conf
+)
+
 # Makes this host forget the cluster, which it would otherwise look for at its next boot.
 relevo_forget_cluster() (
 	relevo_disable_health_timer || :

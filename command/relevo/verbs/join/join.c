@@ -17,7 +17,6 @@
 #include "cluster/node_status.h"
 #include "cluster/session.h"
 #include "guest/protection/second_network.h"
-#include "net/prefix.h"
 #include "ocf/param.h"
 #include "remote/plan.h"
 #include "remote/plan_cluster.h"
@@ -208,23 +207,19 @@ static bool has_marker(const struct join *join, const char *marker)
 /* Finds this host's name and cluster. The distribution's default corosync.conf is no cluster. */
 static void read_local_conf(struct join *join)
 {
-	struct prefix prefix;
 	struct utsname host;
-	int count;
 
 	if (has_marker(join, JOIN_MARKER_NEW) && has_resources())
 		join->old_conf += strlen(JOIN_MARKER_NEW); /* finished by hand */
 	join->changes_network = has_marker(join, JOIN_MARKER_NETWORK);
 	if (join->changes_network)
 		join->old_conf += strlen(JOIN_MARKER_NETWORK);
-	count = corosync_conf_hosts(join->old_conf, join->member, PLAN_HOSTS);
 	join->is_resumed = corosync_conf_is_unfinished(join->old_conf);
-	join->is_new_cluster = has_marker(join, JOIN_MARKER_NEW) || count == 0 ||
-			       (prefix_parse(join->member[0].address[0], &prefix) == 0 &&
-				       prefix_loopback(&prefix));
+	join->is_new_cluster =
+		has_marker(join, JOIN_MARKER_NEW) || join_is_default_conf(join->old_conf);
 	if (!join->is_new_cluster) {
 		join->self = session_self();
-		join->members = count;
+		join->members = corosync_conf_hosts(join->old_conf, join->member, PLAN_HOSTS);
 		join->added = join_marker_parse(&(const char *){ join->old_conf });
 		return;
 	}

@@ -31,10 +31,7 @@
 #define FOR_QNETD    "corosync-qnetd:corosync-qnetd "
 #define FOR_SBD      "sbd:sbd "
 
-/*
- * True if corosync.conf is missing or has only loopback addresses, as the distribution's file does.
- */
-static bool is_default_conf(const char *conf)
+bool join_is_default_conf(const char *conf)
 {
 	struct corosync_node hosts[PLAN_HOSTS];
 	int count = corosync_conf_hosts(conf, hosts, PLAN_HOSTS);
@@ -141,14 +138,8 @@ bool join_has_address(const struct join_host *host, const char *address)
 /* True if the host's corosync.conf lists this host. */
 static bool lists_this_host(const struct join *join, const struct join_host *host)
 {
-	struct corosync_node hosts[PLAN_HOSTS];
-	const char *conf = reply_text(host->reply, "ring");
-	int count = corosync_conf_hosts(conf, hosts, PLAN_HOSTS);
-
-	for (int i = 0; i < count; i++)
-		if (strcmp(hosts[i].address[0], join->local->corosync.address[0]) == 0)
-			return true;
-	return false;
+	return corosync_conf_lists(
+		reply_text(host->reply, "ring"), join->local->corosync.address[0]);
 }
 
 /* A replacement must have the addresses of the old host, and must run nothing. */
@@ -205,7 +196,7 @@ static enum exit_code check_cluster_conf(const struct join *join, const struct j
 {
 	const char *conf = reply_text(host->reply, "ring");
 	const char *resources = join_host_fact(host, "resources");
-	bool is_default = is_default_conf(conf);
+	bool is_default = join_is_default_conf(conf);
 
 	if (host == join->local)
 		return is_default && atoi(resources) > 0

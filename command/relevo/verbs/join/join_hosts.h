@@ -18,4 +18,7 @@ bool join_find_peer_address(const struct join *join, const char *own, char ret[2
 /* The URI by which other hosts reach this host's libvirt. */
 const char *join_tls_uri(const struct join_host *host);
 
+/* True if corosync.conf is missing, or has only loopback addresses like the distribution's file. */
+bool join_is_default_conf(const char *conf);
+
 #endif

@@ -40,6 +40,7 @@
 #include "remote/plan.h"
 #include "remote/plan_cluster.h"
 #include "remote/plan_run.h"
+#include "remote/reply.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "remote/watchdog_levels.h"
@@ -68,7 +69,7 @@ struct leave {
 	const xmlNode *cib, *status; /* <cib>, and the status of crm_mon */
 	char *conf;                  /* this host's corosync.conf */
 	const char *remaining;       /* the remaining hosts, "a c" */
-	const char *host[PLAN_HOSTS];
+	const char *host[PLAN_HOSTS], *address[PLAN_HOSTS];
 	struct shared_resources shared[PLAN_HOSTS];
 	int count;
 	struct corosync_node corosync_node; /* the leaving host's entry in corosync.conf */
@@ -77,6 +78,7 @@ struct leave {
 	struct words bans;         /* XPaths of the fence-peer handler's constraints against it */
 	const char *active_site;   /* a remaining host that runs services, or NULL */
 	bool online;               /* the leaving host is a cluster member */
+	bool has_other_conf;       /* its corosync.conf is no longer that of this cluster */
 	bool is_reachable;         /* root can log in to it */
 	bool is_qnetd;             /* it is no node, but the host of qnetd */
 	bool is_removed;           /* an interrupted run has removed it */
@@ -210,6 +212,7 @@ static enum exit_code find_remaining_hosts(struct leave *leave)
 			return cli_error(0, "start it, or remove it first",
 				"nothing was done: '%s' is off, and would keep the old configuration",
 				nodes[i].name);
+		leave->address[leave->count] = arena_printf("%s", nodes[i].address[0]);
 		leave->host[leave->count++] = names.word[i];
 	}
 	leave->remaining = words_join(&(struct words){ leave->host, leave->count }, " ");
@@ -429,13 +432,21 @@ static bool may_gain_quorum(const struct leave *leave)
 static enum exit_code probe_leaving_host(struct leave *leave)
 {
 	char why[REASON_MAX];
-	auto_free char *uname =
-		host_run(leave->self, leave->name, shell_command("uname -n"), SSH_TIMEOUT_MS, why);
+	auto_free char *reply = host_run(leave->self, leave->name,
+		shell_command("relevo_print_identity"), SSH_TIMEOUT_MS, why);
 
 	leave->leaving.host = leave->name;
-	leave->is_reachable = uname != NULL;
-	if (leave->is_reachable)
-		sscanf(uname, "%255s", leave->leaving.name);
+	leave->is_reachable = reply != NULL;
+	if (leave->is_reachable) {
+		const char *conf = reply_text(reply, "conf");
+
+		sscanf(reply, "%255s", leave->leaving.name);
+		/* It may have been reinstalled, and may belong to another cluster by now. */
+		leave->has_other_conf = *conf && !leave->online;
+		for (int i = 0; i < leave->count; i++)
+			leave->has_other_conf &= !corosync_conf_lists(conf, leave->address[i]);
+		plan_require_same_corosync_conf(&leave->plan, leave->name, conf);
+	}
 	if (leave->online && !leave->is_reachable)
 		return cli_error(0, NULL, "nothing was done: %s", why);
 	if (!leave->is_reachable && !is_wiped && may_gain_quorum(leave))
@@ -461,7 +472,7 @@ static const char *remove_from_join_marker(const struct leave *leave)
 	struct words added = join_marker_parse(&rest), kept = { 0 };
 
 	for (int i = 0; i < added.count; i++)
-		if (!host_name_equal(added.word[i], leave->name))
+		if (!host_name_equal(added.word[i], leave->is_qnetd ? "--vote" : leave->name))
 			words_add(&kept, added.word[i]);
 	return join_marker_prepend(&kept, rest);
 }
@@ -536,7 +547,7 @@ static struct plan_step *add_step(struct leave *leave, const char *hosts, struct
 
 static void plan_leaving_host(struct leave *leave)
 {
-	if (!leave->is_reachable)
+	if (!leave->is_reachable || leave->has_other_conf)
 		return;
 	add_step(leave, leave->name, shell_command("relevo_forget_cluster"))->title =
 		"removing it from Corosync";
@@ -836,6 +847,8 @@ static void describe_plan(const struct leave *leave)
 	if (leave->has_watchdog)
 		printf("Watchdog fencing %s. Pacemaker restarts on each host; resources keep running.\n",
 			leave->watchdog.wanted ? "is suspended meanwhile" : "is removed");
+	if (leave->has_other_conf && !leave->is_qnetd)
+		puts("It has another corosync.conf by now, so nothing is changed there.");
 	if (!leave->is_reachable && !leave->is_qnetd && !leave->is_removed)
 		printf("It is off, and must not boot again with its disks as they are.\n");
 }
