@@ -36,7 +36,8 @@ disarm() {
 	delete_all "//instance_attributes$OWN | //meta_attributes$OWN"
 	delete_option fencing-watchdog-timeout
 	delete_option stonith-watchdog-timeout
-	saved=$(get_option $SAVED_POLICY)
+	saved=
+	[ "$(get_option no-quorum-policy)" != freeze ] || saved=$(get_option $SAVED_POLICY)
 	case ${saved:-$(get_option no-quorum-policy)} in
 	suicide | fence) set_option no-quorum-policy stop ;;
 	*) [ -z "$saved" ] || set_option no-quorum-policy "$saved" ;;

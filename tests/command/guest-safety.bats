@@ -475,6 +475,11 @@ allow_list() { # HOST...
 	stand_in flock "cp $WORK/joined.xml $WORK/cib.xml; exec /usr/bin/flock \"\$@\""
 	run -2 relevo change shop memory=96M --yes
 	has "$output" 'nothing was done' 'its allow list'
+	mkdir -p /etc/corosync
+	stand_in flock "echo '# left' >>/etc/corosync/corosync.conf; exec /usr/bin/flock \"\$@\""
+	run -2 relevo add mail --image=system.qcow2 --folder="$WORK/shared" --yes
+	has "$output" 'nothing was done' 'its corosync.conf'
+	sed -i '/^# left$/d' /etc/corosync/corosync.conf
 }
 
 @test "a volume group is also shared with a node that does not run the VM" {

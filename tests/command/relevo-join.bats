@@ -267,23 +267,38 @@ is_refused_late() { # WORDS
 	until_true 30 online a "a b c"
 }
 
-@test "a change of the configuration also stops a leave with --yes, but a timer's record stops none" {
-	lab run a install -D /dev/stdin /run/late/flock <<-'END'
-		#!/bin/sh
-		crm_attribute --name batch-limit --update 9
-		exec /usr/bin/flock "$@"
-	END
+# Runs COMMAND on a when relevo takes its lock.
+with_late() { # COMMAND ARGUMENT...
+	lab run a install -D /dev/stdin /run/late/flock <<<"#!/bin/sh"$'\n'"$1 >/dev/null; exec /usr/bin/flock \"\$@\""
 	lab run a touch /run/relevo/plan-cluster@a.step
-	run -2 lab run a sh -c 'PATH=/run/late:$PATH relevo leave c --yes'
+	lab run a sh -c "PATH=/run/late:\$PATH relevo ${*:2}"
+}
+
+@test "with --yes, a new verification or a command on the leaving host stops a leave, but a node's state stops no join" {
+	local record="crm_resource --resource fence-a --meta --set-parameter relevo-last-verify"
+	run -2 with_late "$record --parameter-value '1 200 unreadable 0 a'" leave c --yes
 	[[ $output == *"$CHANGED"* ]] || fail "$output"
-	lab run a crm_attribute --name batch-limit --delete
+	lab run a crm_resource --resource fence-a --meta --delete-parameter relevo-last-verify
+	lab run c sh -c 'setsid -f flock -s /run/relevo/plan-cluster@c sh -c "touch /run/held; until [ -e /run/free ]; do sleep 0.1; done" >/dev/null 2>&1'
+	until_true 10 lab run c test -e /run/held
+	run -2 lab run a relevo leave c --yes
+	lab run c touch /run/free
+	[[ $output == *"another relevo command is changing 'cluster' on c"* ]] || fail "$output"
+	with_late "attrd_updater --node b --name standby --update on" join b --yes
+	lab run a attrd_updater --node b --name standby --delete
+}
+
+@test "the records of notifications, backups and cleanups do not stop a waiting leave" {
+	lab run a crm_resource --resource fence-a --meta --set-parameter relevo-last-backup --parameter-value '1 100'
 	lab wait-idle
 	leave_waiting "leave c"
-	lab run a crm_attribute --set-name relevo-notified --name relevo-notified-mail --update '1 0'
-	lab run a sh -c 'echo y >/run/answer'
+	lab run a sh -ec "crm_attribute --set-name relevo-notified --name relevo-notified-mail --update '1 0'
+		crm_resource --resource fence-a --meta --set-parameter relevo-last-backup --parameter-value '1 200'
+		crm_attribute --name last-lrm-refresh --update 200
+		echo y >/run/answer"
 	until_true 60 lab run a grep -q '^ended' /var/log/late
 	lab run a grep -q '^ended 0' /var/log/late
-	lab run a cibadmin --delete --xml-text '<cluster_property_set id="relevo-notified"/>'
+	lab run a cibadmin --delete-all --force --xpath '//*[@id="relevo-notified" or @name="relevo-last-backup"]'
 }
 
 policy() {

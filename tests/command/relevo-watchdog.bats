@@ -192,14 +192,15 @@ except OSError:
 }
 
 @test "suspending the watchdog restores the policy that an interrupted join has saved, unless that would reset hosts" {
-	local saved
+	local row current saved wanted
 	export CIB_file=$PWD/cib.xml
 	cibadmin --empty >cib.xml
-	for saved in demote:demote freeze:freeze suicide:stop; do
-		crm_attribute --name no-quorum-policy --update freeze
-		crm_attribute --name relevo-leave-policy --update "${saved%:*}"
+	for row in "freeze demote demote" "freeze freeze freeze" "freeze suicide stop" "demote ignore demote"; do
+		read -r current saved wanted <<<"$row"
+		crm_attribute --name no-quorum-policy --update "$current"
+		crm_attribute --name relevo-leave-policy --update "$saved"
 		/usr/libexec/relevo/watchdog-cluster disarm
-		[ "$(crm_attribute --quiet --query --name no-quorum-policy)" = "${saved#*:}" ]
+		[ "$(crm_attribute --quiet --query --name no-quorum-policy)" = "$wanted" ]
 		run -105 crm_attribute --query --name relevo-leave-policy
 	done
 }

@@ -11,6 +11,7 @@
 #include "cluster/host_lookup.h"
 #include "cluster/session.h"
 #include "remote/operation.h"
+#include "remote/plan_cluster.h"
 #include "remote/plan_run.h"
 
 #define CHANGES "address, to, port, tcp, check, certificate, sticky, pin, hosts, zone and home"
@@ -216,7 +217,7 @@ static enum exit_code execute(const struct service *service, struct plan *plan, 
 	}
 	plan->hosts = service_lock_hosts(service->cluster, &service->hosts);
 	plan_add_lock(plan, SERVICE_LOCK, SERVICE_LOCK_WHAT, plan->hosts);
-	plan_share_lock(plan, "cluster", "the cluster's hosts", plan->hosts);
+	plan_share_cluster(plan, plan->hosts);
 	service_require_same_cib(service->cluster->cib, plan, service->settings.value[SERVICE_TO]);
 	code = plan_execute(plan);
 	if (code == EXIT_OK && !plan_options.print)

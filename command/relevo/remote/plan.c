@@ -128,27 +128,16 @@ void plan_print(const struct plan *plan, FILE *to)
 	}
 }
 
-static void add_lock(struct plan *plan, struct plan_lock lock)
+struct plan_lock *plan_add_lock(
+	struct plan *plan, const char *name, const char *what, const char *hosts)
 {
 	struct plan_lock **end = &plan->locks;
 
-	while (*end && strcmp((*end)->name, lock.name) != 0)
+	while (*end && strcmp((*end)->name, name) != 0)
 		end = &(*end)->next;
-	if (*end)
-		return;
-	*end = arena_alloc(sizeof(**end));
-	**end = lock;
-}
-
-void plan_add_lock(struct plan *plan, const char *name, const char *what, const char *hosts)
-{
-	add_lock(plan, (struct plan_lock){ .name = name, .what = what, .hosts = hosts });
-}
-
-void plan_share_lock(struct plan *plan, const char *subject, const char *what, const char *hosts)
-{
-	if (strcmp(subject, plan->subject) != 0)
-		add_lock(plan,
-			(struct plan_lock){
-				.name = subject, .what = what, .hosts = hosts, .is_shared = true });
+	if (!*end) {
+		*end = arena_alloc(sizeof(**end));
+		**end = (struct plan_lock){ .name = name, .what = what, .hosts = hosts };
+	}
+	return *end;
 }

@@ -96,10 +96,8 @@ struct plan_check *plan_add_check(
 	struct plan *plan, const char *hosts, const char *refusal, struct commands run);
 
 /* Makes the plan hold a lock while it runs. */
-void plan_add_lock(struct plan *plan, const char *name, const char *what, const char *hosts);
-
-/* The same for the lock of another subject, which any number of plans can hold in this way. */
-void plan_share_lock(struct plan *plan, const char *subject, const char *what, const char *hosts);
+struct plan_lock *plan_add_lock(
+	struct plan *plan, const char *name, const char *what, const char *hosts);
 
 /* Prints the steps in sections such as "# on a and b". A section can be pasted into a shell. */
 void plan_print(const struct plan *plan, FILE *to);

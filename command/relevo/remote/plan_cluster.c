@@ -2,6 +2,7 @@
 /* plan_cluster: turns the cluster's state into the hosts of a plan. */
 #include "remote/plan_cluster.h"
 
+#include "cib/corosync_conf.h"
 #include "cli/common.h"
 #include "cli/subcommand.h"
 #include "cluster/cluster_query.h"
@@ -63,8 +64,17 @@ void plan_require_same_corosync_conf(struct plan *plan, const char *hosts, const
 	struct plan_check *check = plan_add_check(
 		plan, hosts, "the cluster has changed", shell_command("relevo_check_same_conf"));
 
-	check->input = arena_printf("%s\n", conf);
+	check->input = arena_printf("%s\n", conf ? conf : "");
 	check->needs_locks = true;
+}
+
+void plan_share_cluster(struct plan *plan, const char *hosts)
+{
+	auto_free char *conf = corosync_conf_load();
+
+	if (strcmp(plan->subject, "cluster") != 0)
+		plan_add_lock(plan, "cluster", "the cluster's hosts", hosts)->is_shared = true;
+	plan_require_same_corosync_conf(plan, plan->self, conf);
 }
 
 /*

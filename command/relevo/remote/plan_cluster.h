@@ -26,7 +26,7 @@ const char *plan_host_list(const struct cluster_state *cluster, node_set nodes);
 enum exit_code plan_check_hosts(int count);
 enum exit_code plan_check_host_count(node_set nodes);
 
-/* Refuses the plan under its locks if the hosts' corosync.conf is no longer `conf`. */
+/* Refuses the plan under its locks if the hosts' corosync.conf is no longer `conf`, or NULL. */
 void plan_require_same_corosync_conf(struct plan *plan, const char *hosts, const char *conf);
 
 /*
@@ -34,6 +34,9 @@ void plan_require_same_corosync_conf(struct plan *plan, const char *hosts, const
  * the resources' places or the votes. Call it before the cluster is read.
  */
 void plan_require_same_cluster(struct plan *plan);
+
+/* Keeps join and leave out while the plan runs, and refuses it if one of them has run meanwhile. */
+void plan_share_cluster(struct plan *plan, const char *hosts);
 
 /* The commands that enable or disable fencing. `cib` is NULL for a cluster that is yet to start. */
 struct commands plan_set_fencing(const xmlDoc *cib, bool is_enabled);

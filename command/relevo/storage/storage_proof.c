@@ -13,6 +13,7 @@
 #include "guest/host_list.h"
 #include "guest/hypervisor.h"
 #include "remote/host_facts.h"
+#include "remote/plan_cluster.h"
 #include "remote/reply.h"
 #include "remote/ssh.h"
 #include "remote/volume.h"
@@ -179,7 +180,7 @@ static void require_same_hosts(struct plan *plan, const struct guest *guest)
 {
 	struct words hosts = list_answering(guest, NULL);
 
-	plan_share_lock(plan, "cluster", "the cluster's hosts", words_join(&hosts, " "));
+	plan_share_cluster(plan, words_join(&hosts, " "));
 	plan_add_check(plan, guest->self, "the VM has changed",
 		shell_command("relevo_check_same_cib %s %s",
 			host_list_unchanged_xpath(guest->primitive),

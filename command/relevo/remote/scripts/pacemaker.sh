@@ -63,12 +63,12 @@ relevo_check_same_cib() (
 	relevo_cib_has "$1" || relevo_fail "$2 (run the command again)"
 )
 
-# configuration|all: prints a checksum of the cluster, without the records that relevo's timers write.
+# configuration|all: prints a checksum of the cluster, without the records on which no plan depends.
 relevo_sum_cluster() (
 	state=$(cibadmin --query --scope configuration)
 	[ "$1" = configuration ] ||
 		state="$state$(crm_mon -1 --exclude=all --include=nodes,resources)$(corosync-quorumtool -s | grep '^Total votes' || :)"
-	printf '%s\n' "$state" | grep -vE '^ *</|id="[^"]*relevo-(notified|last-|health-)' | cksum | tr -d '\n'
+	printf '%s\n' "$state" | grep -vE '^ *</|id="relevo-(notified|health-)|name="(relevo-last-backup|last-lrm-refresh)"' | cksum | tr -d '\n'
 )
 
 # configuration|all CHECKSUM

@@ -31,7 +31,7 @@
 #include "remote/cib_steps.h"
 #include "remote/host_facts.h"
 #include "remote/operation.h"
-#include "remote/plan.h"
+#include "remote/plan_cluster.h"
 #include "remote/plan_run.h"
 #include "remote/reply.h"
 #include "remote/shell.h"
@@ -563,7 +563,7 @@ static void plan_free_paths(struct add *add)
 	struct commands check = { 0 };
 	bool is_unfinished = guest_is_unfinished(guest);
 
-	plan_share_lock(&add->plan, "cluster", "the cluster's hosts", guest->all);
+	plan_share_cluster(&add->plan, guest->all);
 	if (creates_variables(add))
 		shell_add(&check, "relevo_check_absent %s", add->variables);
 	if (!is_unfinished)

@@ -705,7 +705,7 @@ static enum exit_code run_join(char *const operands[])
 	join.old_conf = conf ? arena_own(conf) : "";
 	read_local_conf(&join);
 	join.plan = (struct plan){ .subject = "cluster", .self = join.self };
-	plan_require_same_corosync_conf(&join.plan, join.self, conf ? conf : "");
+	plan_require_same_corosync_conf(&join.plan, join.self, conf);
 	code = add_named_hosts(&join, operands);
 	if (code == EXIT_OK)
 		code = prepare_join(&join);

@@ -872,7 +872,8 @@ static enum exit_code remove_host(struct leave *leave)
 {
 	enum exit_code code = EXIT_OK;
 
-	leave->plan.hosts = leave->remaining;
+	leave->plan.hosts =
+		arena_printf(leave->online ? "%s %s" : "%s", leave->remaining, leave->name);
 	plan_require_same_corosync_conf(&leave->plan, leave->self, leave->conf);
 	if (!leave->is_removed)
 		code = check_host(leave);
