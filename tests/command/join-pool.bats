@@ -1124,6 +1124,12 @@ print(*(one["what"] for one in json.load(sys.stdin)["findings"] if one["check"] 
 	grep -qx relevo_forget_cluster plan
 }
 
+@test "leave is refused while a remaining host shuts down" {
+	cluster 3
+	CIB_file=cib.xml crm_attribute --node h2 --lifetime reboot --name shutdown --update 1
+	refused "'h2' is off" leave h3
+}
+
 @test "join checks that a host is not running before it confirms its fencing" {
 	cluster 3
 	cibadmin --modify --xml-text '<node_state id="3" in_ccm="false" crmd="offline" join="down" expected="member"/>'

@@ -305,7 +305,7 @@ policy() {
 	lab run a crm_attribute --quiet --query --name no-quorum-policy
 }
 
-@test "after an interrupted join, a leave or a repeated join restores the administrator's no-quorum-policy" {
+@test "after an interrupted join, a leave or a repeated join leaves the administrator's last no-quorum-policy" {
 	lab run a crm_attribute --name no-quorum-policy --update demote
 	# shellcheck disable=SC2086
 	cut_off "adding the new hosts" join b c $BMCS
@@ -317,15 +317,30 @@ policy() {
 	run -1 lab run b grep unfinished /etc/corosync/corosync.conf
 	# shellcheck disable=SC2086
 	cut_off "adding the new hosts" join b --vote=c $BMCS
-	join b --vote=c
-	[ "$(policy)" = demote ]
-	run -105 lab run a crm_attribute --query --name relevo-leave-policy
-	lab run a crm_attribute --name relevo-leave-policy --update demote
 	lab run a crm_attribute --name no-quorum-policy --update stop # by hand, before the command is repeated
+	join b --vote=c
+	[ "$(policy)" = stop ]
+	run -105 lab run a crm_attribute --query --name relevo-leave-policy
+	lab run a crm_attribute --name relevo-leave-policy --update demote # the same if c has joined by then
 	lab run a sed -i '1i # unfinished: relevo join c' /etc/corosync/corosync.conf
 	join b --vote=c
 	[ "$(policy)" = stop ]
 	run -105 lab run a crm_attribute --query --name relevo-leave-policy
+}
+
+@test "a service keeps running if a remaining host stops while another one leaves" {
+	local before
+	lab run a sh -ec "cibadmin --create --scope resources --xml-text '<primitive id=\"job\" class=\"ocf\" provider=\"pacemaker\" type=\"Dummy\"/>'
+		crm_resource --wait; crm_resource --resource job --locate | grep -q ': a$' || crm_resource --resource job --move --node a
+		crm_resource --wait; crm_resource --resource job --clear"
+	before=$(lab run a stat -c '%i %z' /run/Dummy-job.state)
+	run -1 with_late "ssh b systemctl stop pacemaker corosync" leave c --yes
+	lab run b systemctl start corosync pacemaker
+	until_true 30 online a "a b"
+	lab run a relevo leave c --yes
+	[ "$(policy) $(lab run a stat -c '%i %z' /run/Dummy-job.state)" = "stop $before" ]
+	lab run a cibadmin --delete --xml-text '<primitive id="job"/>'
+	join b --vote=c
 }
 
 # bats test_tags=night

@@ -364,11 +364,6 @@ relevo_remove_guest_state() (
 		"/run/relevo/domain-$2.replicator.lock" "/run/relevo/domain-$2.volumes" "/run/relevo/backup-$1.lock"
 )
 
-# ID: the VM that was unfinished when the plan was made may have been completed since.
-relevo_check_not_in_cluster() (
-	! relevo_cib_has "//primitive[@id='$1']" || relevo_fail "the cluster has got a resource '$1' meanwhile"
-)
-
 # LINE FILE
 relevo_delete_line() (
 	sed -i "/^$1\$/d" "$2"

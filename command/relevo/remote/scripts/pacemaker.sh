@@ -73,8 +73,7 @@ relevo_sum_cluster() (
 
 # configuration|all CHECKSUM
 relevo_check_same_cluster() (
-	sum=$(relevo_sum_cluster "$1")
-	[ "$sum" = "$2" ] ||
+	[ "$(relevo_sum_cluster "$1")" = "$2" ] ||
 		relevo_fail 'its configuration, nodes or resources are not as this command has read them (run the command again)'
 )
 
@@ -162,9 +161,9 @@ relevo_set_transient() (
 # Keeps services running while quorum is lost. The administrator's policy is saved in the CIB.
 relevo_freeze_without_quorum() (
 	policy=$(crm_attribute --quiet --name no-quorum-policy --query --default stop)
-	crm_attribute --quiet --name relevo-leave-policy --query >/dev/null 2>&1 ||
-		crm_attribute --quiet --name relevo-leave-policy --update "$policy"
-	[ "$policy" = ignore ] || crm_attribute --quiet --name no-quorum-policy --update freeze
+	case $policy in freeze | ignore) exit 0 ;; esac
+	crm_attribute --quiet --name relevo-leave-policy --update "$policy"
+	crm_attribute --quiet --name no-quorum-policy --update freeze
 )
 
 # The CIB follows the controller a moment later, so it counts only if the answer is not understood.

@@ -576,7 +576,9 @@ static void plan_free_paths(struct add *add)
 		plan_add_check(&add->plan, guest->all, "a file is in the way", check);
 	if (is_unfinished) {
 		proof_require_same_guest(&add->plan, guest);
-		plan_add_step(&add->plan, guest->self, "relevo_check_not_in_cluster %s", add->name);
+		plan_add_step(&add->plan, guest->self, "relevo_check_cib_lacks %s %s",
+			arena_printf("//primitive[@id='%s']", add->name),
+			"the cluster has got it meanwhile");
 		add_plan_cleanup(add);
 		plan_add_commands(&add->plan, guest->all,
 			remove_files(add, guest->uuid, !guest_has_original(guest)));

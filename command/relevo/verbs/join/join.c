@@ -506,11 +506,10 @@ static enum exit_code make_plan(struct join *join)
 
 	join->plan.hosts = join_names(join, JOIN_ALL);
 	join->plan.operation = join_describe_operation(join);
-	for (const struct join_host *host = join->local + 1; host < join->host + join->count;
-		host++)
-		if (host->is_node)
-			plan_require_same_corosync_conf(
-				&join->plan, host->name, reply_text(host->reply, "ring"));
+	for (int i = 1; i < join->count; i++)
+		if (join->host[i].is_node)
+			plan_require_same_corosync_conf(&join->plan, join->host[i].name,
+				reply_text(join->host[i].reply, "ring"));
 	join_plan_holds(join);
 	if (join->needs_confirmation)
 		plan_confirm_fencing(join);

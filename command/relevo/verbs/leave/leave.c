@@ -208,7 +208,8 @@ static enum exit_code find_remaining_hosts(struct leave *leave)
 				leave->name = leave->corosync_node.name;
 			continue;
 		}
-		if (!status_find_node(leave->status, nodes[i].name).online)
+		node = status_find_node(leave->status, nodes[i].name);
+		if (!node.online || node.shutting_down)
 			return cli_error(0, "start it, or remove it first",
 				"nothing was done: '%s' is off, and would keep the old configuration",
 				nodes[i].name);
@@ -599,9 +600,6 @@ static void plan_corosync(struct leave *leave)
 {
 	struct commands stop_qdevice = shell_command("relevo_disable_units corosync-qdevice");
 
-	/* While the watchdog is suspended, maintenance mode keeps the services running. */
-	if (corosync_conf_has_qdevice(leave->conf) && !leave->has_watchdog)
-		add_step(leave, leave->self, shell_command("relevo_freeze_without_quorum"));
 	if (leave->is_qnetd && leave->count > 1)
 		add_step(leave, leave->remaining, stop_qdevice);
 	add_step(leave, leave->remaining, shell_command("relevo_write_file " COROSYNC_CONF ".new"))
@@ -808,9 +806,13 @@ static bool make_plan(struct leave *leave)
 	}
 	if (!check_last_host(leave))
 		return false;
+	plan_prechecks(leave);
+	/* Another host may stop meanwhile. With a watchdog, maintenance mode keeps services
+	 * running. */
+	if (!leave->has_watchdog && (leave->online || corosync_conf_has_qdevice(leave->conf)))
+		add_step(leave, leave->self, shell_command("relevo_freeze_without_quorum"));
 	/* A host that never came online is unknown as soon as corosync.conf is written. */
 	if (!leave->is_qnetd && !leave->is_removed) {
-		plan_prechecks(leave);
 		plan_leaving_host(leave);
 		plan_mirrors(leave);
 	}
