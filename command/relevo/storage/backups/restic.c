@@ -149,10 +149,10 @@ enum exit_code restic_find(const char *guest, const char *id, const char **ret_i
 	if (!id && record_is_in_future((long long)read_time(latest), time(NULL)))
 		return cli_error(0, hint,
 			"a backup of '%s' is dated in the future, %s, so the latest is unknown",
-			guest, format_date(read_time(latest)));
+			guest, format_date((long long)read_time(latest)));
 	*ret_id = arena_printf("%s", json_member(latest, "id"));
 	cli_report(guest, "using the backup %.*s of %s", SHORT_ID, *ret_id,
-		format_date(read_time(latest)));
+		format_date((long long)read_time(latest)));
 	return EXIT_OK;
 }
 
