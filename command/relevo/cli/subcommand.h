@@ -12,6 +12,13 @@
 #include "cli/message.h"
 #include "ocf/param.h"
 
+/* The row of --limit in a table of options. */
+#define LIMIT_OPTION(variable, usual, text)                                                        \
+	{                                                                                          \
+		.name = "limit", .value_name = "TIME", .ms = &(variable), .max = 86400000,         \
+		.fallback = (usual), .summary = (text),                                            \
+	}
+
 /* An operand of the synopsis, or one of its forms. */
 struct argument_help {
 	const char *name, *text;

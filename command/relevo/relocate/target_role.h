@@ -8,6 +8,7 @@
 #define RELEVO_TARGET_ROLE_H
 
 #include "cli/common.h"
+#include "cli/subcommand.h"
 #include "relocate/role_state.h"
 
 #define ROLE_FORCE_OPTION                                                                                                                  \
@@ -17,10 +18,7 @@
 			"Switch a VM off without a shutdown, as soon as the cluster begins to stop it. This does not count as a failure.", \
 	}
 #define ROLE_LIMIT_OPTION                                                                          \
-	{                                                                                          \
-		.name = "limit", .value_name = "TIME", .ms = &role_options.limit, .max = 86400000, \
-		.fallback = "10m", .summary = "How long to wait for each stop or start.",          \
-	}
+	LIMIT_OPTION(role_options.limit, "10m", "How long to wait for each stop or start.")
 #define ROLE_OPTIONS                                                                               \
 	ROLE_LIMIT_OPTION,                                                                         \
 	{                                                                                          \

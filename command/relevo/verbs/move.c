@@ -50,15 +50,8 @@ static const struct param rows[] = {
 			"Fail back: move the service, or all services, to the node that their location constraints prefer, and clear their failures.",
 	},
 	YES_OPTION(options.yes),
-	{
-		.name = "limit",
-		.value_name = "TIME",
-		.ms = &options.limit,
-		.max = 86400000,
-		.fallback = "10m",
-		.summary =
-			"Time limit for the move, and for the cluster to settle before it. Waiting for a DRBD resync does not count.",
-	},
+	LIMIT_OPTION(options.limit, "10m",
+		"Time limit for the move, and for the cluster to settle before it. Waiting for a DRBD resync does not count."),
 	{ .more = common_options },
 };
 

@@ -41,15 +41,8 @@ static const struct param rows[] = {
 		.summary =
 			"Dry run of --upgrade: print the commands for each host, and change nothing.",
 	},
-	{
-		.name = "limit",
-		.value_name = "TIME",
-		.ms = &drain_options.limit,
-		.max = 86400000,
-		.fallback = "30m",
-		.summary =
-			"Time limit for the services to move away or back, and for a host to reboot.",
-	},
+	LIMIT_OPTION(drain_options.limit, "30m",
+		"Time limit for the services to move away or back, and for a host to reboot."),
 	{ .more = common_options },
 };
 

@@ -54,15 +54,8 @@ static const struct param rows[] = {
 		.fallback = "false",
 		.summary = "Finish an interrupted drill: move its services back.",
 	},
-	{
-		.name = "limit",
-		.value_name = "TIME",
-		.ms = &options.limit,
-		.max = 86400000,
-		.fallback = "10m",
-		.summary =
-			"Time limit for the failover, and for the failback. When it expires, the cluster fails back automatically.",
-	},
+	LIMIT_OPTION(options.limit, "10m",
+		"Time limit for the failover, and for the failback. When it expires, the cluster fails back automatically."),
 	{
 		.name = "address",
 		.value_name = "ADDRESS[:PORT],...",
