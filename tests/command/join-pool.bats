@@ -1116,12 +1116,31 @@ print(*(one["what"] for one in json.load(sys.stdin)["findings"] if one["check"] 
 	cibadmin --modify --xml-text '<node_state id="3" in_ccm="false" crmd="offline" join="down" expected="down"/>'
 	plan leave h3
 	grep -qx relevo_forget_cluster plan
+	sed -i s/office/office2/ host/h3/corosync/corosync.conf
+	plan leave h3
+	run -1 grep relevo_forget_cluster plan
+	sed -i s/office2/office/ host/h3/corosync/corosync.conf
+	echo ours | tee host/h{1,2}/corosync/authkey
+	plan leave h3
+	grep -qx relevo_forget_cluster plan
+	echo theirs >host/h3/corosync/authkey
+	plan leave h3
+	run -1 grep relevo_forget_cluster plan
+	refused "'h3' is in another cluster" join h3
+	cp host/h{1,3}/corosync/authkey
 	sed -i 's/192.0.2.\([12]\)$/192.0.2.1\1/' host/h3/corosync/corosync.conf
 	plan leave h3
 	run -1 grep -e relevo_forget_cluster -e '^# on.* h3' plan
 	rm host/h3/corosync/corosync.conf # by an interrupted leave
 	plan leave h3
 	grep -qx relevo_forget_cluster plan
+}
+
+@test "a join also restores the policy that an abandoned leave has saved" {
+	property relevo-leave-policy stop
+	cluster 3
+	plan join h3
+	grep -qx relevo_restore_quorum_policy plan
 }
 
 @test "leave is refused while a remaining host shuts down" {

@@ -288,6 +288,12 @@ with_late() { # COMMAND ARGUMENT...
 	lab run a attrd_updater --node b --name standby --delete
 }
 
+@test "the leave of an online host is refused if ssh reaches a host with another key" {
+	lab run c sh -c 'mv /etc/corosync/authkey /run/authkey; echo theirs >/etc/corosync/authkey'
+	refused "ssh reaches a host of another cluster" leave c --yes
+	lab run c mv /run/authkey /etc/corosync/authkey
+}
+
 @test "the records of notifications, backups and cleanups do not stop a waiting leave" {
 	lab run a crm_resource --resource fence-a --meta --set-parameter relevo-last-backup --parameter-value '1 100'
 	lab wait-idle
@@ -334,7 +340,8 @@ policy() {
 		crm_resource --wait; crm_resource --resource job --locate | grep -q ': a$' || crm_resource --resource job --move --node a
 		crm_resource --wait; crm_resource --resource job --clear"
 	before=$(lab run a stat -c '%i %z' /run/Dummy-job.state)
-	run -1 with_late "ssh b systemctl stop pacemaker corosync" leave c --yes
+	run -1 with_late "ssh -n b systemctl stop pacemaker corosync" leave c --yes
+	[[ $output == *"removing it from the other nodes"* ]] || fail "$output"
 	lab run b systemctl start corosync pacemaker
 	until_true 30 online a "a b"
 	lab run a relevo leave c --yes

@@ -62,10 +62,15 @@ relevo_disable_units() (
 	done
 )
 
+# Clusters may have the same addresses. Our part "cluster" contains that of a host of ours, which may lack the key.
 relevo_print_identity() (
+	relevo_part uname
 	uname -n
-	relevo_part conf
+	relevo_part ring
 	[ ! -e /etc/corosync/corosync.conf ] || cat /etc/corosync/corosync.conf
+	relevo_part cluster
+	grep -s '^[[:space:]]*cluster_name' /etc/corosync/corosync.conf | tr -d ' \t\r'
+	sha256sum /etc/corosync/authkey 2>/dev/null || :
 )
 
 # Makes this host forget the cluster, which it would otherwise look for at its next boot.

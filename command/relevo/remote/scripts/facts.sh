@@ -252,8 +252,7 @@ relevo_await_shared_file() (
 relevo_join_facts() (
 	cib=$1 watchdog=$2
 	shift 2
-	relevo_part uname
-	uname -n
+	relevo_print_identity
 	relevo_part canonical
 	hostname -f 2>/dev/null || uname -n
 	relevo_part from
@@ -264,8 +263,6 @@ relevo_join_facts() (
 	ip -o route show default 2>/dev/null | sed -n '1s/.* dev \([^ ]*\).*/\1/p'
 	relevo_part uri
 	relevo_libvirt_uri
-	relevo_part ring
-	cat /etc/corosync/corosync.conf 2>/dev/null || :
 	relevo_part qnetd
 	timeout 9 corosync-qnetd-tool -l 2>/dev/null || :
 	relevo_part stacked

@@ -415,7 +415,7 @@ void join_plan_corosync(struct join *join)
 	plan_await_online(join, nodes);
 	if (*join_names(join, JOIN_SBD) && !in_maintenance)
 		plan_add_step(plan, join_names(join, JOIN_SBD), "relevo_check_sbd");
-	if (grows)
+	if (grows || (join->cib && *cib_property(join->cib, "relevo-leave-policy")))
 		plan_add_step(plan, join->self, "relevo_restore_quorum_policy");
 	if (*new_nodes) /* a VM may be moving to a node that has returned */
 		join_plan_await_migrations(join);

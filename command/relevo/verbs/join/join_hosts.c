@@ -135,11 +135,14 @@ bool join_has_address(const struct join_host *host, const char *address)
 	return strstr(reply_text(host->reply, "addresses"), arena_printf(" %s/", address));
 }
 
-/* True if the host's corosync.conf lists this host. */
+/* True if the host's corosync.conf lists this host, and is not that of another cluster. */
 static bool lists_this_host(const struct join *join, const struct join_host *host)
 {
-	return corosync_conf_lists(
-		reply_text(host->reply, "ring"), join->local->corosync.address[0]);
+	const char *own = reply_text(join->local->reply, "cluster"),
+		   *conf = reply_text(host->reply, "ring");
+
+	return corosync_conf_lists(conf, join->local->corosync.address[0]) &&
+	       (join->is_new_cluster || strstr(own, reply_text(host->reply, "cluster")));
 }
 
 /* A replacement must have the addresses of the old host, and must run nothing. */

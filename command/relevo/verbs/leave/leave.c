@@ -429,27 +429,37 @@ static bool may_gain_quorum(const struct leave *leave)
 	return leave->count == 1 || strcmp(value, "ffsplit") != 0;
 }
 
+/* The host may have been reinstalled. An interrupted leave may have deleted its corosync.conf. */
+static bool is_in_other_cluster(const struct leave *leave, const char *reply, const char *own)
+{
+	const char *conf = reply_text(reply, "ring");
+
+	for (int i = 0; i < leave->count; i++)
+		if (corosync_conf_lists(conf, leave->address[i]))
+			return !strstr(reply_text(own, "cluster"), reply_text(reply, "cluster"));
+	return *conf;
+}
+
 /* Tests whether root can log in to the host. If not, the host must be off. */
 static enum exit_code probe_leaving_host(struct leave *leave)
 {
 	char why[REASON_MAX];
-	auto_free char *reply = host_run(leave->self, leave->name,
-		shell_command("relevo_print_identity"), SSH_TIMEOUT_MS, why);
+	struct commands identify = shell_command("relevo_print_identity");
+	auto_free char *own = host_run(leave->self, leave->self, identify, SSH_TIMEOUT_MS, why);
+	auto_free char *reply =
+		own ? host_run(leave->self, leave->name, identify, SSH_TIMEOUT_MS, why) : NULL;
 
 	leave->leaving.host = leave->name;
 	leave->is_reachable = reply != NULL;
-	if (leave->is_reachable) {
-		const char *conf = reply_text(reply, "conf");
-
-		sscanf(reply, "%255s", leave->leaving.name);
-		/* It may have been reinstalled, and may belong to another cluster by now. */
-		leave->has_other_conf = *conf && !leave->online;
-		for (int i = 0; i < leave->count; i++)
-			leave->has_other_conf &= !corosync_conf_lists(conf, leave->address[i]);
-		plan_require_same_corosync_conf(&leave->plan, leave->name, conf);
+	if (reply) {
+		sscanf(reply_text(reply, "uname"), "%255s", leave->leaving.name);
+		leave->has_other_conf = is_in_other_cluster(leave, reply, own);
+		plan_require_same_corosync_conf(
+			&leave->plan, leave->name, reply_text(reply, "ring"));
 	}
-	if (leave->online && !leave->is_reachable)
-		return cli_error(0, NULL, "nothing was done: %s", why);
+	if (leave->online && (!reply || leave->has_other_conf))
+		return cli_error(0, NULL, "nothing was done: %s",
+			reply ? "ssh reaches a host of another cluster (check /etc/hosts)" : why);
 	if (!leave->is_reachable && !is_wiped && may_gain_quorum(leave))
 		return cli_error(0, "wipe or unplug its disks, then --is-wiped",
 			"nothing was done: '%s' is off; if it boots with its old configuration, it can gain quorum and fence %s",
@@ -874,8 +884,9 @@ static enum exit_code remove_host(struct leave *leave)
 {
 	enum exit_code code = EXIT_OK;
 
-	leave->plan.hosts =
-		arena_printf(leave->online ? "%s %s" : "%s", leave->remaining, leave->name);
+	leave->plan.hosts = leave->remaining;
+	if (leave->online)
+		leave->plan.hosts = arena_printf("%s %s", leave->remaining, leave->name);
 	plan_require_same_corosync_conf(&leave->plan, leave->self, leave->conf);
 	if (!leave->is_removed)
 		code = check_host(leave);
@@ -890,7 +901,9 @@ static enum exit_code remove_host(struct leave *leave)
 	code = plan_execute(&leave->plan);
 	if (code == EXIT_OK && !plan_options.print)
 		cli_report("cluster", "%s has left%s", leave->name,
-			leave->is_qnetd ? "" : ". Its disks still have the cluster's keys");
+			leave->is_qnetd || leave->has_other_conf
+				? ""
+				: ". Its disks still have the cluster's keys");
 	if (code == EXIT_PROBLEM && leave->has_watchdog)
 		watchdog_warn_unfinished();
 	return code == EXIT_OK ? services_follow_hosts() : code;
