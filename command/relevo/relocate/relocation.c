@@ -11,6 +11,7 @@
 #include "relocate/migrations.h"
 #include "relocate/relocation_record.h"
 #include "relocate/service_moves.h"
+#include "remote/plan_run.h"
 
 #define PAUSE_MS 200
 
@@ -37,17 +38,6 @@ bool relocate_release_signals(void)
 	signal(SIGTERM, SIG_DFL);
 	signal(SIGHUP, SIG_DFL);
 	return signal_count == 0;
-}
-
-static void catch_signals(void)
-{
-	struct sigaction action = { .sa_handler = count_signal };
-
-	sigaction(SIGINT, &action, NULL);
-	sigaction(SIGTERM, &action, NULL);
-	sigaction(SIGHUP, &action, NULL);
-	/* The reader of the output may exit, but the services must still fail back. */
-	signal(SIGPIPE, SIG_IGN);
 }
 
 void relocate_record_problem(struct relocation *relocation, const char *format, ...)
@@ -138,7 +128,7 @@ void relocate_begin(struct relocation *relocation)
 {
 	struct relocation_record *record = relocation->record;
 
-	catch_signals();
+	plan_set_signal_handler(count_signal, 0);
 	record->begun = time(NULL);
 	record->asked = relocation->last_poll = deadline_now();
 	service_moves_update(&record->services, record->services.document, record->asked);

@@ -261,9 +261,9 @@ static void end_plan(struct plan *plan, struct plan_step *failed)
 		operation_abandon(plan->operation);
 }
 
-static void set_signal_handler(void (*handler)(int))
+void plan_set_signal_handler(void (*handler)(int), int flags)
 {
-	const struct sigaction action = { .sa_handler = handler, .sa_flags = SA_RESTART };
+	const struct sigaction action = { .sa_handler = handler, .sa_flags = flags };
 
 	sigaction(SIGINT, &action, NULL);
 	sigaction(SIGTERM, &action, NULL);
@@ -469,12 +469,12 @@ static enum exit_code lock_and_run(struct plan *plan)
 	if (pipe2(ends, O_CLOEXEC) < 0)
 		return cli_error(errno, NULL, "nothing was done");
 	signal_pipe = ends[1];
-	set_signal_handler(note_signal);
+	plan_set_signal_handler(note_signal, SA_RESTART);
 	failed = run_steps(plan, ends[0]);
-	set_signal_handler(SIG_IGN);
+	plan_set_signal_handler(SIG_IGN, SA_RESTART);
 	end_plan(plan, failed);
 	ssh_disconnect(plan->self, plan->hosts);
-	set_signal_handler(SIG_DFL);
+	plan_set_signal_handler(SIG_DFL, SA_RESTART);
 	close(ends[0]);
 	close(ends[1]);
 	return failed ? EXIT_PROBLEM : EXIT_OK;

@@ -23,6 +23,10 @@ extern struct plan_options plan_options;
 /* Only root can write there. In /run/lock any user could plant a link, or name a process to end. */
 #define PLAN_LOCKS STATE_DIR "/plan-"
 
+/* Handles SIGINT, SIGTERM and SIGHUP. It ignores SIGPIPE, because the work must outlast a reader.
+ */
+void plan_set_signal_handler(void (*handler)(int), int flags);
+
 /* Opens or creates a file with that prefix. Returns its descriptor, or -1 and errno. */
 int plan_open_lock(const char *path);
 
