@@ -1112,28 +1112,36 @@ print(*(one["what"] for one in json.load(sys.stdin)["findings"] if one["check"] 
 }
 
 @test "leave erases a host that is off only if its corosync.conf still belongs to this cluster" {
+	local edit
 	cluster 3
 	cibadmin --modify --xml-text '<node_state id="3" in_ccm="false" crmd="offline" join="down" expected="down"/>'
 	plan leave h3
 	grep -qx relevo_forget_cluster plan
-	sed -i s/office/office2/ host/h3/corosync/corosync.conf
-	plan leave h3
-	run -1 grep relevo_forget_cluster plan
-	sed -i s/office2/office/ host/h3/corosync/corosync.conf
+	cp host/h3/corosync/corosync.conf ours.conf
+	for edit in s/office/office2/ /cluster_name/d '/cluster_name/a key: c2VjcmV0'; do
+		sed "$edit" ours.conf >host/h3/corosync/corosync.conf
+		refused "has another corosync.conf or key" leave h3
+	done
+	cp ours.conf host/h3/corosync/corosync.conf
 	echo ours | tee host/h{1,2}/corosync/authkey
+	refused "has another corosync.conf or key" leave h3
+	echo theirs >host/h3/corosync/authkey
+	refused "has another corosync.conf or key" leave h3
+	plan leave h3 --is-wiped
+	run -1 grep -e relevo_forget_cluster -e '^# on.* h3' plan
+	mkdir -p /var/lib/pacemaker/cib
+	cp cib.xml /var/lib/pacemaker/cib/cib.xml
+	refused "'h3' has another cluster name or key" join h3
+	rm /var/lib/pacemaker/cib/cib.xml
+	cp host/h{1,3}/corosync/authkey
 	plan leave h3
 	grep -qx relevo_forget_cluster plan
-	echo theirs >host/h3/corosync/authkey
-	plan leave h3
-	run -1 grep relevo_forget_cluster plan
-	refused "'h3' is in another cluster" join h3
-	cp host/h{1,3}/corosync/authkey
 	sed -i 's/192.0.2.\([12]\)$/192.0.2.1\1/' host/h3/corosync/corosync.conf
 	plan leave h3
 	run -1 grep -e relevo_forget_cluster -e '^# on.* h3' plan
-	rm host/h3/corosync/corosync.conf # by an interrupted leave
+	rm host/h3/corosync/corosync.conf
 	plan leave h3
-	grep -qx relevo_forget_cluster plan
+	run -1 grep relevo_forget_cluster plan
 }
 
 @test "a join also restores the policy that an abandoned leave has saved" {

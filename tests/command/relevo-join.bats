@@ -290,7 +290,7 @@ with_late() { # COMMAND ARGUMENT...
 
 @test "the leave of an online host is refused if ssh reaches a host with another key" {
 	lab run c sh -c 'mv /etc/corosync/authkey /run/authkey; echo theirs >/etc/corosync/authkey'
-	refused "ssh reaches a host of another cluster" leave c --yes
+	refused "has another corosync.conf or key" leave c --yes
 	lab run c mv /run/authkey /etc/corosync/authkey
 }
 

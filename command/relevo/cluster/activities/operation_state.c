@@ -229,7 +229,6 @@ const char *join_marker_prepend(const struct words *names, const char *conf)
 
 bool corosync_conf_is_unfinished(const char *conf)
 {
-	static const char marker[] = "# unfinished: relevo join";
-
-	return conf && strncmp(conf, marker, strlen(marker)) == 0;
+	/* The two markers differ only in their last character. */
+	return conf && strncmp(conf, JOIN_MARKER_NEW, strlen(JOIN_MARKER_NEW) - 1) == 0;
 }

@@ -62,15 +62,16 @@ relevo_disable_units() (
 	done
 )
 
-# Clusters may have the same addresses. Our part "cluster" contains that of a host of ours, which may lack the key.
+# Two clusters may have the same addresses. The part "cluster" is a checksum of the name and the key.
 relevo_print_identity() (
 	relevo_part uname
 	uname -n
 	relevo_part ring
-	[ ! -e /etc/corosync/corosync.conf ] || cat /etc/corosync/corosync.conf
+	cat /etc/corosync/corosync.conf 2>/dev/null || :
 	relevo_part cluster
-	grep -s '^[[:space:]]*cluster_name' /etc/corosync/corosync.conf | tr -d ' \t\r'
-	sha256sum /etc/corosync/authkey 2>/dev/null || :
+	lines=$(grep -sE '^\s*(cluster_name|key|keyfile)\s*:' /etc/corosync/corosync.conf | tr -d ' \t\r' | sort)
+	file=$(printf '%s\n' "$lines" | sed -n 's/^keyfile://p')
+	{ printf '%s\n' "$lines"; cat "${file:-/etc/corosync/authkey}" 2>/dev/null || :; } | sha256sum
 )
 
 # Makes this host forget the cluster, which it would otherwise look for at its next boot.

@@ -135,14 +135,11 @@ bool join_has_address(const struct join_host *host, const char *address)
 	return strstr(reply_text(host->reply, "addresses"), arena_printf(" %s/", address));
 }
 
-/* True if the host's corosync.conf lists this host, and is not that of another cluster. */
+/* True if the host's corosync.conf lists this host. */
 static bool lists_this_host(const struct join *join, const struct join_host *host)
 {
-	const char *own = reply_text(join->local->reply, "cluster"),
-		   *conf = reply_text(host->reply, "ring");
-
-	return corosync_conf_lists(conf, join->local->corosync.address[0]) &&
-	       (join->is_new_cluster || strstr(own, reply_text(host->reply, "cluster")));
+	return corosync_conf_lists(
+		reply_text(host->reply, "ring"), join->local->corosync.address[0]);
 }
 
 /* A replacement must have the addresses of the old host, and must run nothing. */
@@ -216,6 +213,11 @@ static enum exit_code check_cluster_conf(const struct join *join, const struct j
 	if (!is_default && !lists_this_host(join, host))
 		return cli_error(0, "run relevo join on a running node of the cluster",
 			"nothing was done: '%s' is in another cluster", host->name);
+	if (host->is_new && atoi(resources) > 0 &&
+		strcmp(join_host_fact(host, "cluster"), join_host_fact(join->local, "cluster")) !=
+			0)
+		return cli_error(0, "if it is ours, copy our key there",
+			"nothing was done: '%s' has another cluster name or key", host->name);
 	return EXIT_OK;
 }
 

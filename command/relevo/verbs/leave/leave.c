@@ -78,7 +78,7 @@ struct leave {
 	struct words bans;         /* XPaths of the fence-peer handler's constraints against it */
 	const char *active_site;   /* a remaining host that runs services, or NULL */
 	bool online;               /* the leaving host is a cluster member */
-	bool has_other_conf;       /* its corosync.conf is no longer that of this cluster */
+	bool is_foreign;           /* it is reachable, but no longer set up for this cluster */
 	bool is_reachable;         /* root can log in to it */
 	bool is_qnetd;             /* it is no node, but the host of qnetd */
 	bool is_removed;           /* an interrupted run has removed it */
@@ -95,7 +95,7 @@ static const struct param rows[] = {
 		.flag = &is_wiped,
 		.fallback = "false",
 		.summary =
-			"Confirm that the host is off and its disks are wiped or unplugged, so that it cannot boot with its old configuration.",
+			"Confirm that the host is off and its disks are wiped or unplugged, or that it was reinstalled, so that it cannot boot with its old configuration.",
 	},
 	{
 		.name = "no-watchdog",
@@ -429,38 +429,42 @@ static bool may_gain_quorum(const struct leave *leave)
 	return leave->count == 1 || strcmp(value, "ffsplit") != 0;
 }
 
-/* The host may have been reinstalled. An interrupted leave may have deleted its corosync.conf. */
-static bool is_in_other_cluster(const struct leave *leave, const char *reply, const char *own)
+/* The host may have been reinstalled for another cluster, even for one with the same addresses. */
+static enum exit_code check_identity(struct leave *leave, const char *reply)
 {
 	const char *conf = reply_text(reply, "ring");
+	auto_free char *own = host_run(leave->self, leave->self,
+		shell_command("relevo_print_identity"), SSH_TIMEOUT_MS, NULL);
+	bool is_same = own && strcmp(reply_text(own, "cluster"), reply_text(reply, "cluster")) == 0;
+	bool lists_us = false;
 
 	for (int i = 0; i < leave->count; i++)
-		if (corosync_conf_lists(conf, leave->address[i]))
-			return !strstr(reply_text(own, "cluster"), reply_text(reply, "cluster"));
-	return *conf;
+		lists_us |= corosync_conf_lists(conf, leave->address[i]);
+	/* An interrupted leave may have deleted the file. */
+	leave->is_foreign = *conf ? !lists_us || !is_same : !leave->plan.operation->is_repeated;
+	if (leave->is_foreign && (leave->online || (lists_us && !is_wiped)))
+		return cli_error(0, "copy ours there; if it was reinstalled, add --is-wiped",
+			"nothing was done: '%s' has another corosync.conf or key", leave->name);
+	plan_require_same_corosync_conf(&leave->plan, leave->name, conf);
+	return EXIT_OK;
 }
 
 /* Tests whether root can log in to the host. If not, the host must be off. */
 static enum exit_code probe_leaving_host(struct leave *leave)
 {
 	char why[REASON_MAX];
-	struct commands identify = shell_command("relevo_print_identity");
-	auto_free char *own = host_run(leave->self, leave->self, identify, SSH_TIMEOUT_MS, why);
-	auto_free char *reply =
-		own ? host_run(leave->self, leave->name, identify, SSH_TIMEOUT_MS, why) : NULL;
+	auto_free char *reply = host_run(leave->self, leave->name,
+		shell_command("relevo_print_identity"), SSH_TIMEOUT_MS, why);
 
 	leave->leaving.host = leave->name;
 	leave->is_reachable = reply != NULL;
 	if (reply) {
 		sscanf(reply_text(reply, "uname"), "%255s", leave->leaving.name);
-		leave->has_other_conf = is_in_other_cluster(leave, reply, own);
-		plan_require_same_corosync_conf(
-			&leave->plan, leave->name, reply_text(reply, "ring"));
+		return leave->is_qnetd ? EXIT_OK : check_identity(leave, reply);
 	}
-	if (leave->online && (!reply || leave->has_other_conf))
-		return cli_error(0, NULL, "nothing was done: %s",
-			reply ? "ssh reaches a host of another cluster (check /etc/hosts)" : why);
-	if (!leave->is_reachable && !is_wiped && may_gain_quorum(leave))
+	if (leave->online)
+		return cli_error(0, NULL, "nothing was done: %s", why);
+	if (!is_wiped && may_gain_quorum(leave))
 		return cli_error(0, "wipe or unplug its disks, then --is-wiped",
 			"nothing was done: '%s' is off; if it boots with its old configuration, it can gain quorum and fence %s",
 			leave->name, leave->remaining);
@@ -558,7 +562,7 @@ static struct plan_step *add_step(struct leave *leave, const char *hosts, struct
 
 static void plan_leaving_host(struct leave *leave)
 {
-	if (!leave->is_reachable || leave->has_other_conf)
+	if (!leave->is_reachable || leave->is_foreign)
 		return;
 	add_step(leave, leave->name, shell_command("relevo_forget_cluster"))->title =
 		"removing it from Corosync";
@@ -859,8 +863,8 @@ static void describe_plan(const struct leave *leave)
 	if (leave->has_watchdog)
 		printf("Watchdog fencing %s. Pacemaker restarts on each host; resources keep running.\n",
 			leave->watchdog.wanted ? "is suspended meanwhile" : "is removed");
-	if (leave->has_other_conf && !leave->is_qnetd)
-		puts("It has another corosync.conf by now, so nothing is changed there.");
+	if (leave->is_foreign)
+		puts("It is not set up for this cluster, so nothing is changed there.");
 	if (!leave->is_reachable && !leave->is_qnetd && !leave->is_removed)
 		printf("It is off, and must not boot again with its disks as they are.\n");
 }
@@ -901,9 +905,7 @@ static enum exit_code remove_host(struct leave *leave)
 	code = plan_execute(&leave->plan);
 	if (code == EXIT_OK && !plan_options.print)
 		cli_report("cluster", "%s has left%s", leave->name,
-			leave->is_qnetd || leave->has_other_conf
-				? ""
-				: ". Its disks still have the cluster's keys");
+			leave->is_qnetd ? "" : ". Its disks may still have the cluster's keys");
 	if (code == EXIT_PROBLEM && leave->has_watchdog)
 		watchdog_warn_unfinished();
 	return code == EXIT_OK ? services_follow_hosts() : code;
