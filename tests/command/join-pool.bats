@@ -1137,6 +1137,8 @@ print(*(one["what"] for one in json.load(sys.stdin)["findings"] if one["check"] 
 	plan leave h3
 	grep -qx relevo_forget_cluster plan
 	sed -i 's/192.0.2.\([12]\)$/192.0.2.1\1/' host/h3/corosync/corosync.conf
+	refused "has another corosync.conf or key" leave h3
+	echo theirs >host/h3/corosync/authkey
 	plan leave h3
 	run -1 grep -e relevo_forget_cluster -e '^# on.* h3' plan
 	rm host/h3/corosync/corosync.conf

@@ -79,7 +79,7 @@ relevo_forget_cluster() (
 	relevo_disable_health_timer || :
 	relevo_disable_units pacemaker ringd corosync-qdevice corosync relevo-tiebreak
 	rm -f /etc/systemd/system/corosync-qdevice.service.d/relevo-priority.conf
-	rm -f /etc/corosync/authkey /etc/corosync/corosync.conf /var/lib/pacemaker/cib/*
+	rm -f /etc/corosync/corosync.conf /etc/corosync/authkey /var/lib/pacemaker/cib/*
 )
 
 # FILE NAME...: removes the names from the lines of loopback addresses, and Debian's line for

@@ -442,8 +442,11 @@ static enum exit_code check_identity(struct leave *leave, const char *reply)
 		lists_us |= corosync_conf_lists(conf, leave->address[i]);
 	/* An interrupted leave may have deleted the file. */
 	leave->is_foreign = *conf ? !lists_us || !is_same : !leave->plan.operation->is_repeated;
-	if (leave->is_foreign && (leave->online || (lists_us && !is_wiped)))
-		return cli_error(0, "copy ours there; if it was reinstalled, add --is-wiped",
+	if (leave->is_foreign && (leave->online || ((lists_us || is_same) && !is_wiped)))
+		return cli_error(0,
+			leave->online
+				? "check /etc/hosts, and compare its key with ours"
+				: "if it is ours, copy our key there; if it was reinstalled, add --is-wiped",
 			"nothing was done: '%s' has another corosync.conf or key", leave->name);
 	plan_require_same_corosync_conf(&leave->plan, leave->name, conf);
 	return EXIT_OK;
@@ -864,7 +867,7 @@ static void describe_plan(const struct leave *leave)
 		printf("Watchdog fencing %s. Pacemaker restarts on each host; resources keep running.\n",
 			leave->watchdog.wanted ? "is suspended meanwhile" : "is removed");
 	if (leave->is_foreign)
-		puts("It is not set up for this cluster, so nothing is changed there.");
+		puts("It is not set up for this cluster, so nothing is changed there. Its old disks must not boot again.");
 	if (!leave->is_reachable && !leave->is_qnetd && !leave->is_removed)
 		printf("It is off, and must not boot again with its disks as they are.\n");
 }
