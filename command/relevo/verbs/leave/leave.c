@@ -28,6 +28,7 @@
 #include "guest/drbd/drbd_config.h"
 #include "guest/drbd/drbd_edit.h"
 #include "guest/host_list.h"
+#include "guest/protection/second_network.h"
 #include "health/preflight.h"
 #include "health/preflight_live.h"
 #include "ocf/param.h"
@@ -111,17 +112,8 @@ static const struct param rows[] = {
 /* relevo join writes the address of qnetd's host into corosync.conf, and not its name. */
 static bool is_name_of(const char *name, const char *configured)
 {
-	struct words addresses;
-
-	if (host_name_equal(configured, name))
-		return true;
-	if (!*configured)
-		return false;
-	addresses = host_resolve(name);
-	for (int i = 0; i < addresses.count; i++)
-		if (host_name_equal(addresses.word[i], configured))
-			return true;
-	return false;
+	return host_name_equal(configured, name) ||
+	       (*configured && host_name_has_address(name, configured));
 }
 
 /*
