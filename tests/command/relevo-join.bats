@@ -311,6 +311,7 @@ policy() {
 	lab run a crm_attribute --quiet --query --name no-quorum-policy
 }
 
+# bats test_tags=night
 @test "after an interrupted join, a leave or a repeated join leaves the administrator's last no-quorum-policy" {
 	lab run a crm_attribute --name no-quorum-policy --update demote
 	# shellcheck disable=SC2086
@@ -334,6 +335,7 @@ policy() {
 	run -105 lab run a crm_attribute --query --name relevo-leave-policy
 }
 
+# bats test_tags=night
 @test "a service keeps running if a remaining host stops while another one leaves" {
 	local before
 	lab run a sh -ec "cibadmin --create --scope resources --xml-text '<primitive id=\"job\" class=\"ocf\" provider=\"pacemaker\" type=\"Dummy\"/>'
