@@ -15,8 +15,8 @@ NAMES = {"pair": ("web", "db", "mail"), "pool": ("web", "db", "mail", "dns")}
 DRBD, SAN, NFS = "--volume-group=vg", "--volume-group=san", "--folder=/srv/vms"
 STORAGE = {"pair": (DRBD,), "pool": (SAN, SAN, NFS, DRBD)}
 STORAGE_FAULTS = {DRBD: ("replica-fails", "damage"), SAN: tuple(LUNS), NFS: ("unmounted",)}
-STORAGE_VERBS = ("backup", "restore", "snapshot", "rollback", "verify", "replica", "change", "remove", "add", "stop",
-                 "move")
+SHARED_VERBS = ("backup", "restore", "change", "remove", "add", "stop", "move")
+STORAGE_VERBS = {DRBD: (*SHARED_VERBS, "snapshot", "rollback", "verify", "replica"), SAN: SHARED_VERBS, NFS: SHARED_VERBS}
 STEPS_OF_ROUND = 14
 MOST_FAULTS = 2
 IN_FOCUS = 0.7  # the share of steps with the round's VM, and with its host
@@ -63,7 +63,7 @@ class Dice:
         self.focus_vm = self.random.choice(self._stored_on(storage) or self.names)
         self.is_focused = True
         yield self._command(["backup"])
-        verbs, postponed = self.random.sample(STORAGE_VERBS, len(STORAGE_VERBS)), []
+        verbs, postponed = self.random.sample(STORAGE_VERBS[storage], len(STORAGE_VERBS[storage])), []
         for turn in verbs, postponed:
             for verb in turn:
                 yield self._storage_fault(kind)
@@ -73,6 +73,9 @@ class Dice:
                 elif turn is verbs:
                     postponed.append(verb)
             if self.focus_vm not in self._present():
+                yield self._command(["restore"])
+            if self.focus_vm not in self._present():  # the fault has prevented that
+                yield "mend"
                 yield self._command(["restore"])
         if self.random.random() < 0.5:
             yield self._storage_fault(kind)
