@@ -34,9 +34,7 @@ int relocate_count_signals(void)
 
 bool relocate_release_signals(void)
 {
-	signal(SIGINT, SIG_DFL);
-	signal(SIGTERM, SIG_DFL);
-	signal(SIGHUP, SIG_DFL);
+	plan_set_signal_handler(SIG_DFL, 0);
 	return signal_count == 0;
 }
 
