@@ -482,6 +482,22 @@ allow_list() { # HOST...
 	sed -i '/^# left$/d' /etc/corosync/corosync.conf
 }
 
+@test "change refuses to touch disks on storage that hangs, but still changes the rest" {
+	local word
+	truncate -s 1M "$WORK/shared/shop.img"
+	shop "$(drive "$WORK/shared/shop.img" vda)"
+	shop_runs
+	CIB_file=cib.xml /usr/sbin/crm_attribute --node kvm-01 --lifetime reboot --name relevo-health --update \
+		'{"version":1,"faults":[{"code":"storage-hangs","subject":"/srv","text":"the storage /srv hangs","resources":["shop"]}]}'
+	for word in disk=+8M vda=+4M; do
+		run -2 relevo change shop $word --print
+		has "$output" "on 'kvm-01', the storage /srv hangs"
+	done
+	run -0 relevo change shop priority=1 --print
+	sed -i 's/storage-hangs/storage-full/' cib.xml
+	run -0 relevo change shop disk=+8M --print
+}
+
 @test "a volume group is also shared with a node that does not run the VM" {
 	share_group kvm-01 kvm-03
 	shop "$(drive /dev/san/shop vda)" "<rsc_location id='ban' rsc='shop' node='kvm-03' score='-INFINITY'/>" 3

@@ -11,18 +11,6 @@
 #include "guest/health_marks.h"
 #include "storage/disk_openers.h"
 
-static const char *find_hung_storage(const struct storage_access *home)
-{
-	const struct host_report report =
-		host_report_of(xmlDocGetRootElement(home->vm->doc), home->host);
-
-	host_faults_each (fault, &report.faults)
-		if (fault->code == FAULT_STORAGE_HANGS && !fault->is_over &&
-			words_contain(&fault->resources, xml_get(home->vm, "id")))
-			return fault->text;
-	return NULL;
-}
-
 /* A stop demotes the VM's DRBD resources, and deactivates its shared volumes. */
 static bool releases_devices(const xmlNode *vm)
 {
@@ -59,7 +47,7 @@ static const char *describe_risk(const char *cause, const xmlNode *vm, const cha
 
 const char *fencing_risk_explain(const struct storage_access *home)
 {
-	const char *cause = find_hung_storage(home);
+	const char *cause = host_report_hang(home->vm, home->host);
 
 	if (!cause)
 		cause = find_held_device(home);

@@ -187,3 +187,14 @@ struct host_report host_report_of(const xmlNode *cib, const char *node)
 {
 	return host_report_parse(history_attribute(cib, node, HOST_REPORT_ATTRIBUTE));
 }
+
+const char *host_report_hang(const xmlNode *vm, const char *node)
+{
+	const struct host_report report = host_report_of(xmlDocGetRootElement(vm->doc), node);
+
+	host_faults_each (fault, &report.faults)
+		if (fault->code == FAULT_STORAGE_HANGS && !fault->is_over &&
+			words_contain(&fault->resources, xml_get(vm, "id")))
+			return fault->text;
+	return NULL;
+}

@@ -101,4 +101,7 @@ struct host_report host_report_parse(const char *text);
 /* The report of a node in a <cib>. */
 struct host_report host_report_of(const xmlNode *cib, const char *node);
 
+/* What the node reports if the storage of this VM's resource hangs there, or NULL. */
+const char *host_report_hang(const xmlNode *vm, const char *node);
+
 #endif

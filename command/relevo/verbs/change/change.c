@@ -16,6 +16,7 @@
 #include "cli/size_option.h"
 #include "cli/subcommand.h"
 #include "cli/xml_edit.h"
+#include "cluster/host_health/host_report.h"
 #include "guest/drbd/drbd_config.h"
 #include "guest/drbd/drbd_edit.h"
 #include "guest/guest.h"
@@ -375,9 +376,13 @@ static enum exit_code plan_request(
 {
 	struct operation *operation = change->plan.operation;
 	const char *word = requests[index].word, *prefix;
+	const char *host = *change->guest.on ? change->guest.on : change->guest.self;
+	const char *hang = host_report_hang(change->guest.primitive, host);
 	enum exit_code code;
 	int repeats = 0;
 
+	if (hang && changes_storage(requests[index].kind))
+		return cli_error(0, "repair it first", "nothing was done: on '%s', %s", host, hang);
 	for (int i = 0; i < index; i++)
 		repeats += strcmp(requests[i].word, word) == 0;
 	prefix = arena_printf("%s:%d:", word, repeats);
