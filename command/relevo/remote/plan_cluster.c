@@ -7,7 +7,6 @@
 #include "cli/subcommand.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
-#include "cluster/resource_status.h"
 #include "cluster/session.h"
 #include "remote/cib_edits.h"
 #include "remote/plan_run.h"

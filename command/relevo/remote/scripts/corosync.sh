@@ -66,12 +66,12 @@ relevo_disable_units() (
 relevo_print_identity() (
 	relevo_part uname
 	uname -n
-	relevo_part ring
-	cat /etc/corosync/corosync.conf 2>/dev/null || :
 	relevo_part cluster
 	lines=$(grep -sE '^\s*(cluster_name|key|keyfile)\s*:' /etc/corosync/corosync.conf | tr -d ' \t\r' | sort)
 	file=$(printf '%s\n' "$lines" | sed -n 's/^keyfile://p')
 	{ printf '%s\n' "$lines"; cat "${file:-/etc/corosync/authkey}" 2>/dev/null || :; } | sha256sum
+	relevo_part ring # last, because relevo_forget_cluster deletes this file first
+	cat /etc/corosync/corosync.conf 2>/dev/null || :
 )
 
 # Makes this host forget the cluster, which it would otherwise look for at its next boot.

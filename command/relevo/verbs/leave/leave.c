@@ -432,7 +432,7 @@ static enum exit_code check_identity(struct leave *leave, const char *reply)
 
 	for (int i = 0; i < leave->count; i++)
 		lists_us |= corosync_conf_lists(conf, leave->address[i]);
-	/* An interrupted leave may have deleted the file. */
+	/* A step of an interrupted leave may have deleted the file, or may be about to. */
 	leave->is_foreign = *conf ? !lists_us || !is_same : !leave->plan.operation->is_repeated;
 	if (leave->is_foreign && (leave->online || ((lists_us || is_same) && !is_wiped)))
 		return cli_error(0,
@@ -440,7 +440,8 @@ static enum exit_code check_identity(struct leave *leave, const char *reply)
 				? "check /etc/hosts, and compare its key with ours"
 				: "if it is ours, copy our key there; if it was reinstalled, add --is-wiped",
 			"nothing was done: '%s' has another corosync.conf or key", leave->name);
-	plan_require_same_corosync_conf(&leave->plan, leave->name, conf);
+	if (!leave->plan.operation->is_repeated)
+		plan_require_same_corosync_conf(&leave->plan, leave->name, conf);
 	return EXIT_OK;
 }
 
