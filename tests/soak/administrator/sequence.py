@@ -99,6 +99,9 @@ class Sequence:
                 for target, is_acknowledged in self.seen.hosts[host]["vms"][name]["acknowledged"].items():
                     self.model.write(name, target, *stamp, is_acknowledged)
         self._follow_damage()
+        for fault in self.faults.active():
+            if fault.kind == "replica-fails" and fault.host in self.seen.replicas(fault.vm):
+                self.faults.forget(fault)  # the volume can be read, so a command has replaced it
         self.note(f"working: {self.seen.working()}; faults: {[str(fault) for fault in self.faults.active()]}")
         for problem in self.seen.status["problems"]:
             self.note(f"! {problem['about']}: {problem['text']} -> {problem.get('command', '')}")
