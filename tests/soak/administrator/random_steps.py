@@ -15,7 +15,7 @@ NAMES = {"pair": ("web", "db", "mail"), "pool": ("web", "db", "mail", "dns")}
 DRBD, SAN, NFS = "--volume-group=vg", "--volume-group=san", "--folder=/srv/vms"
 STORAGE = {"pair": (DRBD,), "pool": (SAN, SAN, NFS, DRBD)}
 STORAGE_FAULTS = {DRBD: ("replica-fails", "damage"), SAN: tuple(LUNS), NFS: ("unmounted",)}
-SHARED_VERBS = ("backup", "restore", "change", "remove", "add", "stop", "move")
+SHARED_VERBS = ("backup", "restore", "change", "stop", "move")
 STORAGE_VERBS = {DRBD: (*SHARED_VERBS, "snapshot", "rollback", "verify", "replica"), SAN: SHARED_VERBS, NFS: SHARED_VERBS}
 STEPS_OF_ROUND = 14
 MOST_FAULTS = 2
@@ -55,7 +55,8 @@ class Dice:
         return [name for name in self._present() if self.storage.get(name) == storage]
 
     def _storage_round(self, storage: str, kind: str) -> Iterator[str | None]:
-        """The fault returns if a command has ended it. A command that is impossible now gets another chance."""
+        """A fault can do harm that shows only later: in a cold start, in what was saved meanwhile, or in the next
+        user of the space. So the commands that give up the VM come last, and each part ends with a repair."""
         if not self._stored_on(storage):
             name = self.random.choice(self._free() or self.names)
             yield f"a: relevo remove {name} --yes" if name in self._present() else None
@@ -63,28 +64,30 @@ class Dice:
         self.focus_vm = self.random.choice(self._stored_on(storage) or self.names)
         self.is_focused = True
         yield self._command(["backup"])
-        verbs, postponed = self.random.sample(STORAGE_VERBS[storage], len(STORAGE_VERBS[storage])), []
-        for turn in verbs, postponed:
-            for verb in turn:
-                yield self._storage_fault(kind)
-                can_run = self.focus_vm in self._present() or verb in ("add", "restore")
-                if can_run and (step := self._command([verb])):
-                    yield step
-                elif turn is verbs:
-                    postponed.append(verb)
-            if self.focus_vm not in self._present():
-                yield self._command(["restore"])
-            if self.focus_vm not in self._present():  # the fault has prevented that
-                yield "mend"
-                yield self._command(["restore"])
-        if self.random.random() < 0.5:
+        yield from self._under_fault(kind, self.random.sample(STORAGE_VERBS[storage], len(STORAGE_VERBS[storage])))
+        if self.focus_vm not in self.sequence.seen.working():
+            yield f"{self._console()}: relevo start {self.focus_vm} {LIMIT} --yes"
+        if storage == DRBD or self.random.random() < 0.5:
             yield self._storage_fault(kind)
             hosts = self.sequence.seen.replicas(self.focus_vm) or self.site.hosts
             others = [host for host in hosts if host != self.focus_host]
             yield f"fault blackout {self.random.choice(others)}" if others else None
         yield "mend"
+        if self.sequence.model.vm(self.focus_vm).snapshots:
+            yield self._command(["rollback"])
+            yield f"{self._console()}: relevo snapshot {self.focus_vm} --delete --yes"
+        yield from self._under_fault(kind, ["remove", *self.random.sample(("add", "restore"), 2)])
+        yield "mend"
+        if self.focus_vm not in self._present():  # the fault has prevented the restore
+            yield self._command(["restore"])
         for name in self._stored_on(storage):
             yield f"{self._console()}: relevo restart {name} {LIMIT} --yes"
+
+    def _under_fault(self, kind: str, verbs: list[str]) -> Iterator[str | None]:
+        """The fault returns if a command has ended it."""
+        for verb in verbs:
+            yield self._storage_fault(kind)
+            yield self._command([verb])
 
     def _storage_fault(self, kind: str) -> str | None:
         """A host cannot lose the mount or the LUN that a running VM holds."""
