@@ -17,6 +17,7 @@ STORAGE = {"pair": (DRBD,), "pool": (SAN, SAN, NFS, DRBD)}
 STORAGE_FAULTS = {DRBD: ("replica-fails", "damage"), SAN: tuple(LUNS), NFS: ("unmounted",)}
 SHARED_VERBS = ("backup", "restore", "change", "stop", "move")
 STORAGE_VERBS = {DRBD: (*SHARED_VERBS, "snapshot", "rollback", "verify", "replica"), SAN: SHARED_VERBS, NFS: SHARED_VERBS}
+NEED_RUNNING_VM = ("backup", "move", "replica")
 STEPS_OF_ROUND = 14
 MOST_FAULTS = 2
 IN_FOCUS = 0.7  # the share of steps with the round's VM, and with its host
@@ -65,8 +66,7 @@ class Dice:
         self.is_focused = True
         yield self._command(["backup"])
         yield from self._under_fault(kind, self.random.sample(STORAGE_VERBS[storage], len(STORAGE_VERBS[storage])))
-        if self.focus_vm not in self.sequence.seen.working():
-            yield f"{self._console()}: relevo start {self.focus_vm} {LIMIT} --yes"
+        yield self._start_focus()
         if storage == DRBD or self.random.random() < 0.5:
             yield self._storage_fault(kind)
             hosts = self.sequence.seen.replicas(self.focus_vm) or self.site.hosts
@@ -74,7 +74,8 @@ class Dice:
             yield f"fault blackout {self.random.choice(others)}" if others else None
         yield "mend"
         if self.sequence.model.vm(self.focus_vm).snapshots:
-            yield self._command(["rollback"])
+            for host in sorted(self.sequence.seen.replicas(self.focus_vm)):  # each has a snapshot of its own
+                yield f"{host}: relevo rollback {self.focus_vm} {LIMIT} --yes"
             yield f"{self._console()}: relevo snapshot {self.focus_vm} --delete --yes"
         yield from self._under_fault(kind, ["remove", *self.random.sample(("add", "restore"), 2)])
         yield "mend"
@@ -87,7 +88,12 @@ class Dice:
         """The fault returns if a command has ended it."""
         for verb in verbs:
             yield self._storage_fault(kind)
+            yield self._start_focus() if verb in NEED_RUNNING_VM else None
             yield self._command([verb])
+
+    def _start_focus(self) -> str | None:
+        is_stopped = self.focus_vm in self._present() and self.focus_vm not in self.sequence.seen.working()
+        return f"{self._console()}: relevo start {self.focus_vm} {LIMIT} --yes" if is_stopped else None
 
     def _storage_fault(self, kind: str) -> str | None:
         """A host cannot lose the mount or the LUN that a running VM holds."""
