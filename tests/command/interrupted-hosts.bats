@@ -50,11 +50,11 @@ daemons() {
 	lab run a pgrep -x 'corosync|pacemakerd' | xargs
 }
 
-# Starts a command on a node, and holds it in its step that runs sync.
+# Starts a command on a node, and holds it in its step that only flushes /etc.
 hold_command() { # NODE WORDS
 	# shellcheck disable=SC2016 # for the node's shell
 	lab run "$1" sh -ec 'mkdir -p /run/hold; rm -f /run/hold/reached
-		printf "#!/bin/sh\ncase \$1 in --file-system) touch /run/hold/reached; exec sleep 300 ;; esac\n" >/run/hold/sync
+		printf "#!/bin/sh\ncase \$* in *system?/etc) touch /run/hold/reached; exec sleep 300 ;; esac\n" >/run/hold/sync
 		chmod 755 /run/hold/sync'
 	lab run "$1" sh -c "PATH=/run/hold:\$PATH setsid -f relevo $2 --yes >/var/log/held 2>&1" </dev/null 3>&-
 	until_true 30 lab run "$1" test -e /run/hold/reached || fail "$(lab run "$1" cat /var/log/held)"

@@ -157,6 +157,14 @@ setup() {
 }
 
 # bats test_tags=night
+@test "a paused VM does not wait for the flush of its host's files" {
+	after_call sync '--file-system*' 'virsh domstate mail.2 >>/run/states'
+	do_it snapshot mail.2
+	[ "$(sort -u states | xargs)" = running ]
+	do_it snapshot mail.2 --delete
+}
+
+# bats test_tags=night
 @test "a VM is resumed although the command is killed during the pause" {
 	after_call lvcreate '*--snapshot*' "kill -KILL \$(cat /run/command.pid)"
 	run -137 sh -c 'echo $$ >/run/command.pid; exec relevo snapshot mail.2 --yes --timeout=60s'

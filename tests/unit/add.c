@@ -199,7 +199,7 @@ static void test_mirror(void)
 		"only volumes with that tag are overwritten");
 	ok(strstr(text, "\ton b { address 192.0.2.2:7785; }\n"), "and an address on each host");
 	ok(strstr(text,
-		   "drbdadm --config-to-test /etc/drbd.d/g5.new sh-nop\nmv /etc/drbd.d/g5.new "),
+		   "drbdadm --config-to-test /etc/drbd.d/g5.new sh-nop\nrelevo_install_draft /etc/drbd.d/g5.new "),
 		"DRBD looks at its file before it has it");
 }
 

@@ -93,6 +93,29 @@ static void test_broken_transfer(void)
 	same_text(content("b/key"), "the new key", "with the whole input");
 }
 
+/* A stand-in for sync writes to the same file as the steps, and fails. */
+static void test_flushes(void)
+{
+	static const char flush[] = "#!/bin/sh\necho \"$*\" >>order\nexit 1\n";
+	struct plan plan = new_plan();
+	struct plan_step *step = plan_add_commands(&plan, "a b", script("cat >order"));
+
+	step->input = "first\n";
+	step->undo = script("echo undone >>order");
+	plan_add_commands(&plan, "b", script("echo urgent >>order"))->is_urgent = true;
+	file_write("sync", flush, strlen(flush), 0755);
+	same(plan_run(&plan), EXIT_OK, "a flush that fails does not fail its step");
+	same_text(content("order"), "first\n--file-system /etc /var/lib", "a step is flushed");
+	same_text(content("b/order"), "first\n--file-system /etc /var/lib\nurgent",
+		"on each host, before the next step, and unless it is urgent");
+	plan_add_commands(&plan, "a", script("false"));
+	same(plan_run(&plan), EXIT_PROBLEM, "the flush does not hide the failure of a step");
+	same_text(content("order"),
+		"first\n--file-system /etc /var/lib\nundone\n--file-system /etc /var/lib",
+		"and the rollback is flushed too");
+	unlink("sync");
+}
+
 /* A plan whose third line fails. */
 static enum exit_code run_failing(bool resumes)
 {
@@ -324,6 +347,7 @@ int main(void)
 	prepare();
 	test_types();
 	test_broken_transfer();
+	test_flushes();
 	test_takes_back();
 	test_final();
 	test_holds();

@@ -99,6 +99,8 @@ static struct host_batch prepare_step(const struct plan *plan, const struct plan
 
 	if (!step->waives_quorum)
 		run = guard_cib(run);
+	if (!plan->best_effort && !step->is_urgent)
+		shell_add(&run, "relevo_flush_system");
 	batch = prepare_batch(step->hosts, run, input);
 	for (int i = 0; i < batch.count && !plan->best_effort; i++)
 		batch.calls[i].commands = shell_command("relevo_run_step %ld %s.line %d %s %s",

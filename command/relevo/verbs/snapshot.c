@@ -212,10 +212,11 @@ static void plan_snapshot(struct plan *plan, const struct guest *guest,
 	if (*guest->on)
 		resume = plan_pause(plan, guest, parts, now);
 	vm_snapshot_plan_volumes(plan, guest, parts, now);
+	while (*guest->on && (step = step->next))
+		step->is_urgent = true;
 	if (*guest->on)
 		plan_add_commands(plan, guest->on, resume)->title = "resuming the VM";
 	step = plan_add_step(plan, guest->all, "relevo_flush_lvm");
-	shell_add(&step->run, "sync " SNAPSHOT_DIRECTORY " /var/lib");
 	shell_add(
 		&step->run, "relevo_check_vm_snapshot %s %lld %d", guest->uuid, now, parts->count);
 	step = plan_add_commands(plan, guest->self,

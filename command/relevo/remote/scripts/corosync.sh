@@ -6,8 +6,7 @@
 relevo_install_corosync_conf() (
 	conf=/etc/corosync/corosync.conf
 	cp $conf.new $conf~
-	sync $conf~
-	mv $conf~ $conf
+	relevo_install_draft $conf~ $conf
 )
 
 # Fails if Corosync would not start with the file on standard input.
@@ -105,8 +104,7 @@ relevo_remove_loopback_names() (
 		}
 		{ print }' "$file" >"$file.new"
 	! cmp -s "$file.new" "$file" || exec rm "$file.new"
-	sync "$file.new"
-	mv "$file.new" "$file"
+	relevo_install_draft "$file.new" "$file"
 )
 
 # 'ADDRESS NAME...'...: adds the lines to /etc/hosts unless their names resolve already.

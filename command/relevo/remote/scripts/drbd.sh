@@ -76,6 +76,7 @@ relevo_drbd_zero_unused() (
 relevo_drbd_remove_lines() (
 	sed -n "$3,$4p" "$2" | tr -d '" \t\r\n' | grep -q "^resource$1[{#]"
 	sed -i "$3,$4d" "$2"
+	sync "$2"
 )
 
 # RESOURCE INSTANCE OTHER...: removes what the agents keep about a resource. The names of the OTHER
@@ -261,6 +262,7 @@ relevo_drbd_switch_disk() (
 	relevo_drbd_check_peer "$volume"
 	! relevo_replica_is_attached "$volume" || drbdadm detach "$volume"
 	sed -i "$edits" "$file"
+	sync "$file"
 	if ! drbdadm sh-ll-dev "$volume" | grep -qxF "$disk"; then
 		drbdadm attach "$volume"
 		relevo_fail 'the DRBD resource file does not name its disk as LVM does'
@@ -293,8 +295,7 @@ relevo_drbd_draft_peer() (
 # FILE: replaces it by FILE.new, unless drbdadm then rejects the configuration.
 relevo_drbd_install_draft() (
 	cp -p "$1" "$1.old"
-	sync "$1.new"
-	mv "$1.new" "$1"
+	relevo_install_draft "$1.new" "$1"
 	if ! drbdadm sh-nop; then
 		mv "$1.old" "$1"
 		exit 1

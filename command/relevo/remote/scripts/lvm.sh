@@ -215,8 +215,7 @@ relevo_hide_drbd_from_lvm() (
 		cp -p $file $file.new
 		printf '\n%s\ndevices {\n\tglobal_filter = [ %s ]\n}\n' '# Added by relevo: DRBD devices are the disks of VMs.' "$patterns" >>$file.new
 	fi
-	sync "$file.new"
-	mv "$file.new" "$file"
+	relevo_install_draft "$file.new" "$file"
 	relevo_lvm_ignores_drbd || relevo_fail "LVM does not accept the global_filter in $file: see lvmconfig --validate"
 )
 

@@ -138,7 +138,6 @@ relevo_install_files() (
 		[ -d "${file%/*}" ] || mkdir -p "${file%/*}"
 		cp -p "$new" "$file"
 	done
-	sync --file-system /etc /var/lib
 )
 
 # HOST: lets resources run on this host if it meets their requirements, and names the others. For each

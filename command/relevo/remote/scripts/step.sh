@@ -109,6 +109,17 @@ relevo_run_step() (
 	fi
 )
 
+# A step that has happened must not count as failed, so an error is ignored.
+relevo_flush_system() (
+	sync --file-system /etc /var/lib 2>/dev/null || :
+)
+
+# DRAFT FILE: a power cut leaves the old file or the whole draft.
+relevo_install_draft() (
+	sync "$1"
+	mv "$1" "$2"
+)
+
 # FILE: stores standard input.
 relevo_write_file() (
 	cat >"$1"
@@ -124,8 +135,7 @@ relevo_write_private() (
 relevo_replace_private() (
 	new=$1.$(uname -n).new
 	relevo_write_private "$new"
-	sync "$new"
-	mv "$new" "$1"
+	relevo_install_draft "$new" "$1"
 )
 
 # FILE: removes it, and what an interrupted relevo_replace_private has left.

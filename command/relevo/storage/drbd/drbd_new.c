@@ -202,7 +202,8 @@ void drbd_plan_create(struct plan *plan, const struct guest *guest, const struct
 	 * host. */
 	step = plan_add_step(plan, drbd_all_hosts(guest, mirror),
 		"drbdadm --config-to-test /etc/drbd.d/%s.new sh-nop", name);
-	shell_add(&step->run, "mv /etc/drbd.d/%s.new /etc/drbd.d/%s.res", name, name);
+	shell_add(&step->run, "relevo_install_draft /etc/drbd.d/%s.new /etc/drbd.d/%s.res", name,
+		name);
 	if (third)
 		step = plan_add_commands(plan, hosts, (struct commands){ 0 });
 	shell_append(&step->run, proof_create_new_metadata(tag, volume_path(mirror, ".md"), name));

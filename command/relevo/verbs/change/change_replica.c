@@ -44,9 +44,8 @@ static void plan_copy(struct plan *plan, const struct guest *guest, int from, co
 
 static struct commands install_copy(const char *path)
 {
-	struct commands commands = shell_command("sync %s.new", path);
+	struct commands commands = shell_command("relevo_install_draft %s.new %s", path, path);
 
-	shell_add(&commands, "mv %s.new %s", path, path);
 	shell_add(&commands, "sync --file-system %s", path);
 	return commands;
 }

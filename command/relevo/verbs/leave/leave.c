@@ -614,7 +614,8 @@ static void plan_corosync(struct leave *leave)
 		add_step(leave, leave->remaining, stop_qdevice);
 	add_step(leave, leave->remaining, shell_command("relevo_write_file " COROSYNC_CONF ".new"))
 		->input = leave->watchdog.conf;
-	add_step(leave, leave->remaining, shell_command("mv " COROSYNC_CONF ".new " COROSYNC_CONF));
+	add_step(leave, leave->remaining,
+		shell_command("relevo_install_draft " COROSYNC_CONF ".new " COROSYNC_CONF));
 	add_step(leave, leave->self, shell_command("corosync-cfgtool -R"))->title =
 		"removing it from the other nodes";
 	if (leave->count == 1)
