@@ -28,6 +28,7 @@
 #include "libvirt/virt_files.h"
 #include "libvirt/virt_xml.h"
 #include "ocf/param.h"
+#include "relocate/fencing_risk.h"
 #include "remote/cib_edits.h"
 #include "remote/cib_remove.h"
 #include "remote/cib_steps.h"
@@ -476,6 +477,7 @@ enum exit_code remove_plan(struct plan *plan, const struct guest *guest)
 {
 	enum exit_code code = check_definition(guest);
 	const struct removal_proof *proof;
+	const char *risk;
 
 	if (code == EXIT_OK)
 		code = check_removal(guest);
@@ -486,6 +488,10 @@ enum exit_code remove_plan(struct plan *plan, const struct guest *guest)
 	proof = storage_prove_removal(plan, guest, NULL, options.keep);
 	if (!proof)
 		return EXIT_REFUSED;
+	risk = fencing_risk_suspect(guest->primitive, guest->on);
+	if (risk)
+		return cli_error(0, "repair that first, or accept the risk with relevo stop",
+			"'%s' stays: %s", guest->name, risk);
 	if (guest->primitive)
 		host_list_warn_of_skipped(guest->primitive);
 	proof_require_same_guest(plan, guest);
