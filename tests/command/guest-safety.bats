@@ -482,7 +482,7 @@ allow_list() { # HOST...
 	sed -i '/^# left$/d' /etc/corosync/corosync.conf
 }
 
-@test "change refuses to touch disks on storage that hangs, but still changes the rest" {
+@test "change and remove refuse to touch disks on storage that hangs, but the rest can be changed" {
 	local word
 	truncate -s 1M "$WORK/shared/shop.img"
 	shop "$(drive "$WORK/shared/shop.img" vda)"
@@ -493,9 +493,39 @@ allow_list() { # HOST...
 		run -2 relevo change shop $word --print
 		has "$output" "on 'kvm-01', the storage /srv hangs"
 	done
+	for word in --print '--keep-disk --print'; do
+		# shellcheck disable=SC2086 # a list
+		run -2 relevo remove shop $word
+		has "$output" 'the storage /srv hangs' 'kvm-01 would then be fenced'
+	done
 	run -0 relevo change shop priority=1 --print
 	sed -i 's/storage-hangs/storage-full/' cib.xml
 	run -0 relevo change shop disk=+8M --print
+	run -0 relevo remove shop --print
+}
+
+@test "a new image is created only by a host of the VM whose shared mount answers" {
+	local list
+	truncate -s 1M "$WORK/shared/shop.img"
+	shop "$(drive "$WORK/shared/shop.img" vda)" "$(allow_list kvm-0{2,3})" 3
+	plan change shop disk=+8M
+	has "$(steps)" $'# on kvm-02\nrelevo_check_image_empty'
+	stand_in stat 'case $1:$(uname -n) in -f:kvm-02) echo ext2/ext3 ;; -f:*) echo nfs ;; *) exec /usr/bin/stat "$@" ;; esac'
+	refused "on 'kvm-02': '$WORK/shared/shop.img' is on a local file system" change shop disk=+8M
+	stand_in stat '[ "$1" != -f ] || exit 124; exec /usr/bin/stat "$@"'
+	for list in "$(allow_list kvm-0{2,3})" ''; do
+		shop "$(drive "$WORK/shared/shop.img" vda)" "$list" 3
+		refused "the file system of '$WORK/shared/shop.img' does not answer" change shop disk=+8M
+	done
+}
+
+@test "a disk whose size libvirt does not report is not taken for that of a stopped VM" {
+	truncate -s 1M "$WORK/shared/shop.img"
+	shop "$(drive "$WORK/shared/shop.img" vda)"
+	shop_runs
+	stand_in virsh 'case $* in *dumpxml*) cat /etc/relevo/shop.xml ;; *domblkinfo*) exit 1 ;; esac'
+	run -2 relevo change shop vda=+4M --print
+	has "$output" "libvirt on 'kvm-01' does not report the size of 'vda'"
 }
 
 @test "a volume group is also shared with a node that does not run the VM" {

@@ -90,8 +90,9 @@ const struct overwrite_proof *overwrite_prove(const struct overwrite_request *re
 {
 	struct overwrite_proof *proof = arena_alloc(sizeof(*proof));
 	const char *path = request->path, *opener;
-	const char *why =
-		request->vm ? storage_access_check_writer(request->vm, request->self, path) : NULL;
+	const char *why = request->vm ? storage_access_check_writer(
+						request->vm, request->self, request->self, path)
+				      : NULL;
 
 	if (why)
 		return refuse(request, NULL, why);

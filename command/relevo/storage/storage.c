@@ -317,7 +317,8 @@ static enum exit_code check_access(const struct guest *guest, const struct guest
 		if ((only && disk != only) || disk->read_only ||
 			!guest_owns_image(guest, self, disk))
 			continue;
-		why = storage_access_check_writer(guest->primitive, guest->self, disk->path);
+		why = storage_access_check_writer(
+			guest->primitive, guest->self, guest->self, disk->path);
 		if (why)
 			return cli_error(0, NULL, "cannot delete disk '%s' of '%s'%s: %s",
 				disk->name, guest->name,
@@ -335,7 +336,8 @@ static enum exit_code prove_store(struct removal_proof *proof)
 	if (!store || !guest_is_only_referrer(guest, store))
 		return EXIT_OK;
 	if (guest->primitive && guest_host_number(guest, guest->self) >= 0)
-		why = storage_access_check_writer(guest->primitive, guest->self, store);
+		why = storage_access_check_writer(
+			guest->primitive, guest->self, guest->self, store);
 	if (why)
 		return cli_error(0, NULL,
 			"cannot delete the firmware store of '%s', which --keep-disk would leave alone: %s",

@@ -20,6 +20,8 @@
 #define DEFINITION_MS 10000
 #define WRITER_MS     30000
 
+#define STORAGE_HANGS 124 /* an exit code of relevo_check_need */
+
 /* The needs that each host checks in one call of relevo_check_needs. */
 struct queries {
 	struct words hosts;
@@ -32,6 +34,7 @@ enum verdict { NEED_MET, NEED_UNMET, NEED_UNCHECKED };
 struct answer {
 	enum verdict verdict;
 	const char *text; /* the output of the check, or why the check was not made */
+	bool hangs;       /* the need is unmet because its storage does not answer */
 };
 
 /* The lines for one question, by the part of the answer that they decide. */
@@ -98,15 +101,16 @@ static struct answer read_answer(struct queries *queries, const char *host, cons
 
 	/* A call that has failed may have been interrupted within its last part. */
 	if (!text || (call->status && !part[size]))
-		return (struct answer){ NEED_UNCHECKED,
-			call->status ? call->why : "its storage hangs" };
+		return (struct answer){ .verdict = NEED_UNCHECKED,
+			.text = call->status ? call->why : "its storage hangs" };
 	while (part + size > text + 1 && part[size - 1] == '\n')
 		size--;
 	text = arena_printf("%.*s", (int)(part + size - text - 1), text + 1);
 	if (status == 0)
-		return (struct answer){ NEED_MET, text };
+		return (struct answer){ .verdict = NEED_MET, .text = text };
 	return (struct answer){ status == PLAN_UNCHECKED ? NEED_UNCHECKED : NEED_UNMET,
-		*text ? text : arena_printf("the check '%s' fails", line) };
+		*text ? text : arena_printf("the check '%s' fails", line),
+		status == STORAGE_HANGS };
 }
 
 static bool has_migrate_option(const xmlNode *vm, const char *option)
@@ -275,35 +279,39 @@ void storage_access_ask(const char *self, struct storage_access questions[], int
 	}
 }
 
-/* Returns NULL, or why this host does not meet the need or cannot check it. */
-static const char *check_here(const char *self, const char *line)
+static struct answer ask_writer(const char *self, const char *writer, const char *line)
 {
 	const struct deadline deadline = deadline_in(WRITER_MS);
 	struct queries queries = { 0 };
-	struct answer answer;
 
-	add_need(&queries, self, line);
+	add_need(&queries, writer, line);
 	run_queries(self, &queries, &deadline);
-	answer = read_answer(&queries, self, line);
+	return read_answer(&queries, writer, line);
+}
+
+/* Returns NULL, or why the host does not meet the need or cannot check it. */
+static const char *find_lack(const char *self, const char *writer, const char *line)
+{
+	const struct answer answer = ask_writer(self, writer, line);
+
 	return answer.verdict == NEED_MET ? NULL : answer.text;
 }
 
 /*
- * Outside a pool, a local directory may be intended: this host may have its own copy, or be the
+ * Outside a pool, a local directory may be intended: the writer may have its own copy, or be the
  * server of the others. But it is neither if it lacks a file that another host has on a shared
  * mount.
  */
 static const char *check_fixed_writer(
-	const struct words *holders, const char *self, const char *path)
+	const struct words *holders, const char *self, const char *writer, const char *path)
 {
+	const char *reason = find_lack(self, writer, format_need("directory", path));
 	const struct deadline deadline = deadline_in(WARN_MS);
-	const char *line = format_need("shared", path), *reason = NULL;
+	const char *line = format_need("shared", path);
 	struct queries queries = { 0 };
 
-	if (check_here(self, format_need("present", path)))
-		reason = check_here(self, format_need("directory", path));
 	for (int i = 0; reason && i < holders->count; i++)
-		if (!host_name_equal(holders->word[i], self))
+		if (!host_name_equal(holders->word[i], writer))
 			add_need(&queries, holders->word[i], line);
 	run_queries(self, &queries, &deadline);
 	for (int i = 0; i < queries.hosts.count; i++) {
@@ -319,25 +327,31 @@ static const char *check_fixed_writer(
 	return NULL;
 }
 
-const char *storage_access_check_writer(const xmlNode *vm, const char *self, const char *path)
+const char *storage_access_check_writer(
+	const xmlNode *vm, const char *self, const char *writer, const char *path)
 {
 	const xmlNode *list = allow_list_find(vm);
 	const struct words holders = host_list_holders(vm);
 	bool is_pool = allow_list_is_pool(list);
 	struct volume_id volume;
+	struct answer file;
 
-	if (list && !words_contain(&holders, self))
+	if (list && !words_contain(&holders, writer))
 		return arena_printf("'%s' is not a host of '%s' (run the command on one of: %s)",
-			self, xml_get(vm, "id"), words_join(&holders, ", "));
+			writer, xml_get(vm, "id"), words_join(&holders, ", "));
 	if (!storage_access_applies(vm) || allow_list_local_host(vm) || strchr(path, '\n'))
 		return NULL;
 	if (volume_parse(path, &volume) &&
 		(is_pool || strcmp(volume.group, cib_parameter(vm, "volume_group")) == 0))
-		return check_here(self, format_need("group", volume.group));
+		return find_lack(self, writer, format_need("group", volume.group));
 	if (strncmp(path, "/dev/", 5) == 0 || !needs_files_in_advance(vm))
 		return NULL;
-	return is_pool ? check_here(self, format_need("directory", path))
-		       : check_fixed_writer(&holders, self, path);
+	file = ask_writer(self, writer, format_need("present", path));
+	if (file.hangs)
+		return file.text;
+	if (is_pool)
+		return find_lack(self, writer, format_need("directory", path));
+	return file.verdict == NEED_MET ? NULL : check_fixed_writer(&holders, self, writer, path);
 }
 
 void storage_access_require_group(

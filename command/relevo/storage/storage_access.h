@@ -43,11 +43,12 @@ void storage_access_ask(const char *self, struct storage_access questions[], int
 	const struct deadline *deadline);
 
 /*
- * Returns NULL, or why this host may not write the disk at `path` of a VM in the cluster: the host
- * is not in the VM's allow list, or lacks the shared mount or a LUN. The disk need not exist. The
- * reason is in the arena, and ends with its remedy.
+ * Returns NULL, or why the host `writer` may not write the disk at `path` of a VM in the cluster:
+ * it is not in the VM's allow list, it lacks the shared mount or a LUN, or its storage hangs. The
+ * disk need not exist. The reason is in the arena, and ends with its remedy.
  */
-const char *storage_access_check_writer(const xmlNode *vm, const char *self, const char *path);
+const char *storage_access_check_writer(
+	const xmlNode *vm, const char *self, const char *writer, const char *path);
 
 /* Makes a plan refuse unless these hosts, "a b", see all disks of a volume group in full.
  * `needs_locks` is as in struct plan_check. */

@@ -188,6 +188,12 @@ static const struct guest_disk *find_unplugged_disk(
 	return NULL;
 }
 
+/* The host that creates a file beside the first disk. */
+static const char *choose_writer(const struct guest *guest)
+{
+	return *guest->on ? guest->on : guest_nearest_host(guest)->host;
+}
+
 /*
  * A new image is created before the definition names it. So an interrupted run may have left an
  * empty one, which is created again with the requested size. An image with data belongs to someone
@@ -199,7 +205,7 @@ static struct plan_step *plan_image(
 	const char *type = xml_get(
 		xml_child(guest_disk_element(added->definition, model, NULL), "driver"), "type");
 	const char *format = *type ? type : "raw";
-	const char *host = *change->guest->on ? change->guest->on : change->guest->self;
+	const char *host = choose_writer(change->guest);
 
 	plan_add_step(change->early, host, "relevo_check_image_empty %s %s", added->path,
 		image_source_options(
@@ -236,7 +242,12 @@ static enum exit_code add_disk(struct disk_change *change, struct added_disk *ad
 	const struct guest_disk *first = guest->disk,
 				*unplugged = find_unplugged_disk(guest, added);
 	const char *dot = strrchr(first->path, '.'), *slash = strrchr(first->path, '/'), *user;
+	const char *why = storage_access_check_writer(
+		guest->primitive, guest->self, choose_writer(guest), first->path);
 
+	if (why)
+		return cli_error(0, NULL, "cannot add a disk to '%s' on '%s': %s", guest->name,
+			choose_writer(guest), why);
 	added->summary = "";
 	if (!added->definition)
 		return add_store(change, added);

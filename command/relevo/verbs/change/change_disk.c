@@ -98,9 +98,12 @@ enum exit_code change_disk_size(struct change *change, const struct change_reque
 		return cli_error(
 			0, list, "'%s' has no disk '%s' that can grow", guest->name, request->disk);
 	current = guest_disk_size(guest, disk);
-	if (!*guest->on || !current)
+	if (!*guest->on)
 		return cli_error(0, "start it first",
 			"a disk grows while its guest runs, and '%s' does not", guest->name);
+	if (!current)
+		return cli_error(0, "check that the VM has this disk, and that its storage answers",
+			"libvirt on '%s' does not report the size of '%s'", guest->on, disk->name);
 	code = check_backend(guest, disk, &is_live);
 	if (code == EXIT_OK)
 		code = choose_target_size(change, request, current, &grown);
