@@ -62,7 +62,9 @@ class Faults:
             site.lab.cut(host, "ring")
         elif fault.kind != "damage" and site.run(host, self._breaking_command(fault)).code:
             return False
-        self._boot_of[fault], self.last_change = site.boots[host], time.monotonic()
+        self._boot_of[fault] = site.boots[host]
+        if fault.kind != "damage":  # which has no effects of its own
+            self.last_change = time.monotonic()
         return True
 
     @staticmethod
