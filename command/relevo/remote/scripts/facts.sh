@@ -136,6 +136,15 @@ relevo_own_definition() (
 	[ ! -e "$1" ] || cat "$1" 2>/dev/null || :
 )
 
+# UUID|MAC: fails if a VM that relevo has added to the cluster has it.
+relevo_check_unused_identifier() (
+	for file in /etc/relevo/*.xml; do
+		grep -qsiF -e "$1" "$file" || continue
+		relevo_check_cib_lacks "//primitive[@type='domain']//nvpair[@name='config'][@value=\"$file\"]" \
+			"'$file' has $1 too (run the command again)"
+	done
+)
+
 # FILE: prints a word that changes whenever the file is written.
 relevo_file_version() (
 	[ -e "$1" ] && stat -L -c %i-%.9Y "$1" 2>/dev/null || echo none

@@ -2,6 +2,8 @@
 /* add_context: the options of `relevo add`. */
 #include "verbs/add/add_context.h"
 
+#include <ctype.h>
+
 #include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/guest.h"
@@ -102,6 +104,25 @@ bool add_is_in_use(const struct add *add, const char *identifier)
 		if (strcasestr(others.word[i], identifier))
 			return true;
 	return false;
+}
+
+bool add_claim(struct add *add, const char *identifier)
+{
+	char *name = arena_alloc(sizeof(".id-") + strlen(identifier));
+
+	if (add_is_in_use(add, identifier))
+		return false;
+	sprintf(name, ".id-%s", identifier);
+	for (char *at = name + 1; *at; at++)
+		*at = isalnum((unsigned char)*at) ? (char)tolower((unsigned char)*at) : '-';
+	for (const struct plan_lock *lock = add->plan.locks; lock; lock = lock->next)
+		if (strcmp(lock->name, name) == 0)
+			return true;
+	plan_add_lock(&add->plan, name, arena_printf("a VM with %s", identifier), add->guest.all);
+	plan_add_check(&add->plan, add->guest.all, "another VM was added meanwhile",
+		shell_command("relevo_check_unused_identifier %s", identifier))
+		->needs_locks = true;
+	return true;
 }
 
 const char *add_beside_import(const char *name)

@@ -128,6 +128,10 @@ bool add_adopts_volume(const struct add *add);
 /* True if the definition of another VM on its hosts has this UUID or MAC address. */
 bool add_is_in_use(const struct add *add, const char *identifier);
 
+/* Reserves a UUID or a MAC address of the source against a simultaneous add. False if it is in use.
+ */
+bool add_claim(struct add *add, const char *identifier);
+
 /* The path of a file in the directory of --import. */
 const char *add_beside_import(const char *name);
 

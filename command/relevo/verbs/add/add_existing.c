@@ -130,9 +130,11 @@ static const char *rename_definition(struct add *add)
 	if (guest_xml_read(add->source_xml, size, &guest) < 0)
 		abort(); /* add_read_import() has checked it */
 	snprintf(guest.name, sizeof(guest.name), "%s", add->name);
-	if (*guest.uuid && add_is_in_use(add, guest.uuid))
+	if (*guest.uuid && !add_claim(add, guest.uuid)) {
 		add_note(add, "it gets a new UUID, because another VM has %s", guest.uuid);
-	if (!*guest.uuid || add_is_in_use(add, guest.uuid))
+		*guest.uuid = '\0';
+	}
+	if (!*guest.uuid)
 		memcpy(guest.uuid, add->uuid, sizeof(guest.uuid));
 	guest.count = 0;
 	return guest_xml_write(add->source_xml, size, &guest, false);

@@ -54,7 +54,7 @@ static void complete_macs(struct add *add, const xmlNode *domain)
 		const char *old = xml_get(xml_child(nic, "mac"), "address");
 		const char *address;
 
-		if (*old && !add_is_in_use(add, old))
+		if (*old && add_claim(add, old))
 			continue;
 		address = choose_mac(add);
 		xml_set(xml_child(xml_child(nic, "virtualport"), "parameters"), "interfaceid",
