@@ -62,6 +62,15 @@ flushes_disk() { # COMMANDS
 	[ ! -e calls ]
 }
 
+@test "an edited file is flushed before it replaces the old one, and keeps its mode and the link to it" {
+	printf 'one\ntwo\n' >real
+	chmod 640 real
+	ln -s real link
+	strace -f -o trace -e 'trace=/^(fdatasync|rename)' sh -ec '. ./library; relevo_edit_file /one/d link'
+	[ "$(grep -oE 'fdatasync|rename' trace | uniq | xargs)" = 'fdatasync rename' ]
+	[ "$(readlink link) $(stat -c %a real) $(cat real)" = 'real 640 two' ]
+}
+
 @test "a step fails and changes nothing if LVM cannot list the volumes of its tag" {
 	local call
 	stand_in lvs 'exit 5'

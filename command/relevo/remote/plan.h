@@ -2,8 +2,9 @@
 /*
  * A plan is the list of steps by which a subcommand changes the hosts. It can be printed, or run
  * (plan_run.h). A step may know whether it is already done and how to undo it. So an interrupted
- * command can be repeated, and a failed command is rolled back. What a step has changed in /etc and
- * /var/lib is on its hosts' disks before the next step begins.
+ * command can be repeated, and a failed command is rolled back. A step that succeeds also flushes
+ * the file systems of /etc and /var/lib on its hosts, unless it is urgent or the plan is
+ * best-effort.
  */
 #ifndef RELEVO_PLAN_H
 #define RELEVO_PLAN_H
@@ -35,7 +36,7 @@ struct plan_step {
 	bool follows_guest;  /* it runs on the host that has the VM by then */
 	bool forms_cluster;  /* the CIB may be a new one afterwards */
 	bool waives_quorum;  /* it may write to the CIB without quorum */
-	bool is_urgent;      /* a VM is paused meanwhile, so the host's files are not flushed */
+	bool is_urgent;      /* the next step must follow at once, without a flush */
 
 	enum step_outcome *outcomes; /* one for each of `hosts`, once the step has begun */
 	bool took_effect;            /* it ran, or was already done, on at least one host */

@@ -212,7 +212,7 @@ static void plan_snapshot(struct plan *plan, const struct guest *guest,
 	if (*guest->on)
 		resume = plan_pause(plan, guest, parts, now);
 	vm_snapshot_plan_volumes(plan, guest, parts, now);
-	while (*guest->on && (step = step->next))
+	while (*guest->on && (step = step->next)) /* those during the pause */
 		step->is_urgent = true;
 	if (*guest->on)
 		plan_add_commands(plan, guest->on, resume)->title = "resuming the VM";

@@ -75,8 +75,7 @@ relevo_drbd_zero_unused() (
 # RESOURCE FILE FIRST_LINE LAST_LINE: removes a resource from a file that has others too.
 relevo_drbd_remove_lines() (
 	sed -n "$3,$4p" "$2" | tr -d '" \t\r\n' | grep -q "^resource$1[{#]"
-	sed -i "$3,$4d" "$2"
-	sync "$2"
+	relevo_edit_file "$3,$4d" "$2"
 )
 
 # RESOURCE INSTANCE OTHER...: removes what the agents keep about a resource. The names of the OTHER
@@ -261,8 +260,7 @@ relevo_drbd_switch_disk() (
 	done
 	relevo_drbd_check_peer "$volume"
 	! relevo_replica_is_attached "$volume" || drbdadm detach "$volume"
-	sed -i "$edits" "$file"
-	sync "$file"
+	relevo_edit_file "$edits" "$file"
 	if ! drbdadm sh-ll-dev "$volume" | grep -qxF "$disk"; then
 		drbdadm attach "$volume"
 		relevo_fail 'the DRBD resource file does not name its disk as LVM does'

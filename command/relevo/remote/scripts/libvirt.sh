@@ -366,7 +366,7 @@ relevo_remove_guest_state() (
 
 # LINE FILE
 relevo_delete_line() (
-	sed -i "/^$1\$/d" "$2"
+	relevo_edit_file "/^$1\$/d" "$2"
 )
 
 # NAME: on the source host of --from, ends the export of relevo_open_tunnel.

@@ -137,6 +137,7 @@ relevo_install_files() (
 		fi
 		[ -d "${file%/*}" ] || mkdir -p "${file%/*}"
 		cp -p "$new" "$file"
+		sync --file-system "$file"
 	done
 )
 

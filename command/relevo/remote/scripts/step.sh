@@ -116,8 +116,17 @@ relevo_flush_system() (
 
 # DRAFT FILE: a power cut leaves the old file or the whole draft.
 relevo_install_draft() (
-	sync "$1"
+	sync --data "$1"
 	mv "$1" "$2"
+)
+
+# SED_SCRIPT FILE: sed -i would rename a file that it has not flushed, and replace a symbolic link.
+relevo_edit_file() (
+	file=$(readlink -f -- "$2")
+	new=$file.$(uname -n).new
+	cp -p "$file" "$new"
+	sed "$1" "$file" >"$new"
+	relevo_install_draft "$new" "$file"
 )
 
 # FILE: stores standard input.

@@ -482,10 +482,11 @@ static enum exit_code prepare_join(struct join *join)
 static void plan_confirm_fencing(struct join *join)
 {
 	const char *name = join->joining->name;
+	struct plan_step *check = plan_add_step(
+		&join->plan, name, "relevo_check_not_member %s", join->local->corosync.address[0]);
 
-	plan_add_step(
-		&join->plan, name, "relevo_check_not_member %s", join->local->corosync.address[0])
-		->title = arena_printf("checking that the old %s is not running", name);
+	check->title = arena_printf("checking that the old %s is not running", name);
+	check->is_urgent = true;
 	plan_add_step(&join->plan, join->self, "stonith_admin --confirm %s", name)->no_rollback =
 		true;
 }

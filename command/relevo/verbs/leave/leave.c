@@ -610,10 +610,10 @@ static void plan_corosync(struct leave *leave)
 {
 	struct commands stop_qdevice = shell_command("relevo_disable_units corosync-qdevice");
 
-	if (leave->is_qnetd && leave->count > 1)
-		add_step(leave, leave->remaining, stop_qdevice);
 	add_step(leave, leave->remaining, shell_command("relevo_write_file " COROSYNC_CONF ".new"))
 		->input = leave->watchdog.conf;
+	if (leave->is_qnetd && leave->count > 1)
+		add_step(leave, leave->remaining, stop_qdevice)->is_urgent = true;
 	add_step(leave, leave->remaining,
 		shell_command("relevo_install_draft " COROSYNC_CONF ".new " COROSYNC_CONF));
 	add_step(leave, leave->self, shell_command("corosync-cfgtool -R"))->title =
