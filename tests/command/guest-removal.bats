@@ -57,6 +57,19 @@ steps() { # PATTERN
 		$0 ~ pattern { for (n = 1; n <= 3; n++) if (hosts ~ "kvm-0" n) print "kvm-0" n, $1 == "lvremove" ? $1 " " $NF : $1 }' | xargs
 }
 
+@test "a VM on DRBD stays and keeps its disks while the disk of any replica hangs" {
+	shop "$(drive /dev/drbd0 vda)" r0
+	resource 0 1 /dev/vg/r0 2 /dev/vg/r0
+	volumes 1 vg/r0
+	volumes 2 vg/r0
+	replicas
+	plan remove shop
+	CIB_file=cib.xml /usr/sbin/crm_attribute --node kvm-02 --lifetime reboot --name relevo-health --update \
+		'{"version":1,"faults":[{"code":"storage-hangs","subject":"sdb","text":"sdb hangs","resources":["shop"]}]}'
+	refused "on 'kvm-02', sdb hangs" remove shop
+	refused "on 'kvm-02', sdb hangs" change shop disk=+8M
+}
+
 @test "--keep-disk keeps a copy of each disk, wherever the command runs" {
 	shop "$(drive /dev/vg/shop vda)"
 	volumes 2 vg/shop

@@ -496,12 +496,35 @@ allow_list() { # HOST...
 	for word in --print '--keep-disk --print'; do
 		# shellcheck disable=SC2086 # a list
 		run -2 relevo remove shop $word
-		has "$output" 'the storage /srv hangs' 'kvm-01 would then be fenced'
+		has "$output" "on 'kvm-01', the storage /srv hangs"
 	done
 	run -0 relevo change shop priority=1 --print
 	sed -i 's/storage-hangs/storage-full/' cib.xml
 	run -0 relevo change shop disk=+8M --print
 	run -0 relevo remove shop --print
+	sed -i "s|<lrm_rsc_op |&id='shop_monitor_10000' operation='monitor' call-id='9' rc-code='190' op-status='0' interval='10000' \
+last-rc-change='$EPOCHSECONDS' exit-reason='gets no answer from a disk' transition-key='2:5:0:11111111-1111-1111-1111-111111111111'/>&|" cib.xml
+	refused 'kvm-01 would then be fenced' remove shop
+}
+
+@test "two imports of one file at the same time do not keep the same UUID or MAC address" {
+	local mac=52:54:00:AB:cd:01 lock=/run/relevo/plan-.id-$UUID@kvm-01
+	domain template "$(drive "$WORK/system.qcow2" vda disk qcow2)
+		<interface type='bridge'><source bridge='br0'/><mac address='$mac'/></interface>" "<uuid>$UUID</uuid>" >/etc/relevo/template.xml
+	mkdir -p /run/relevo
+	run -2 flock "$lock" relevo add web --import=/etc/relevo/template.xml --folder="$WORK/shared" --yes
+	has "$output" "another relevo command is changing a VM with $UUID"
+	# The other one ends after this one has read the cluster, and before it tests its locks.
+	for text in $UUID "${mac,,}"; do
+		write_cib "$(primitive shop config=/etc/relevo/shop.xml)"
+		mv cib.xml later.xml
+		write_cib
+		stand_in flock "[ ! -e $WORK/later.xml ] || { echo $text >/etc/relevo/shop.xml; mv $WORK/later.xml $WORK/cib.xml; } || :"
+		run -2 relevo add web --import=/etc/relevo/template.xml --folder="$WORK/shared" --yes
+		has "${output,,}" 'another vm was added meanwhile' "shop.xml' has $text too"
+		rm /etc/relevo/shop.xml
+	done
+	[ ! -e /etc/relevo/web.xml ]
 }
 
 @test "a new image is created only by a host of the VM whose shared mount answers" {
@@ -512,6 +535,10 @@ allow_list() { # HOST...
 	has "$(steps)" $'# on kvm-02\nrelevo_check_image_empty'
 	stand_in stat 'case $1:$(uname -n) in -f:kvm-02) echo ext2/ext3 ;; -f:*) echo nfs ;; *) exec /usr/bin/stat "$@" ;; esac'
 	refused "on 'kvm-02': '$WORK/shared/shop.img' is on a local file system" change shop disk=+8M
+	ln -s "$WORK/shared/shop.img" $IMAGES
+	shop "$(drive $IMAGES/shop.img vda)" "$(allow_list kvm-0{2,3})" 3
+	stand_in stat 'case $* in -f*/shared* | -f*/shop.img) echo nfs ;; -f*) echo ext2/ext3 ;; *) exec /usr/bin/stat "$@" ;; esac'
+	refused "'$IMAGES' is on a local file system" change shop disk=+8M
 	stand_in stat '[ "$1" != -f ] || exit 124; exec /usr/bin/stat "$@"'
 	for list in "$(allow_list kvm-0{2,3})" ''; do
 		shop "$(drive "$WORK/shared/shop.img" vda)" "$list" 3

@@ -157,10 +157,17 @@ setup() {
 }
 
 # bats test_tags=night
-@test "a paused VM does not wait for the flush of its host's files" {
+@test "a paused VM does not wait for its host's flush, and a VM whose storage hangs is not stopped for a rollback" {
 	after_call sync '--file-system*' 'virsh domstate mail.2 >>/run/states'
 	do_it snapshot mail.2
 	[ "$(sort -u states | xargs)" = running ]
+	attrd_updater --name relevo-health --update \
+		'{"version":1,"faults":[{"code":"storage-hangs","subject":"vda","text":"vda hangs","resources":["mail.2"]}]}'
+	until_true 10 cibadmin --query --xpath '//nvpair[@name="relevo-health"]'
+	run do_it rollback mail.2
+	attrd_updater --name relevo-health --delete
+	[[ $status = 2 && $output == *"vda hangs"* ]] || fail "$output"
+	[ "$(virsh domstate mail.2 | xargs)" = running ]
 	do_it snapshot mail.2 --delete
 }
 

@@ -8,7 +8,11 @@
 #include "cli/common.h"
 #include "cluster/activities/activity.h"
 #include "cluster/activities/conflicts.h"
+#include "cluster/host_health/host_report.h"
+#include "cluster/resource_status.h"
+#include "cluster/scheduler.h"
 #include "cluster/session.h"
+#include "relocate/fencing_risk.h"
 #include "relocate/role_wait.h"
 #include "remote/volume_hold.h"
 #include "storage/incomplete_disks.h"
@@ -25,12 +29,19 @@ static enum exit_code check_other_commands(const xmlNode *cib, const char *resou
 enum exit_code disk_rewrite_begin(struct disk_rewrite *ret, const char *resource, const char *topic)
 {
 	const xmlNode *primitive;
+	const char *hang;
 	xmlDoc *cib = session_cib();
 
 	if (!cib)
 		return cli_error(0, cluster_hint(session_error()), "cannot read resource '%s': %s",
 			resource, session_why());
 	primitive = cib_find_primitive(xmlDocGetRootElement(cib), resource);
+	/* Such a host cannot tell whether it has a disk open, which is asked only after the stop.
+	 */
+	hang = host_report_hang(primitive, NULL);
+	if (hang)
+		return cli_error(0, "repair that first", "the disks of '%s' are unchanged: %s",
+			resource, hang);
 	*ret = (struct disk_rewrite){ .resource = resource,
 		.operation = operation_new(cib, "vm", resource, topic),
 		.incomplete = incomplete_disks_list(xmlDocGetRootElement(cib), resource) };
@@ -51,6 +62,17 @@ void disk_rewrite_keep_generation(struct disk_rewrite *rewrite)
 		"will stay stopped: before you start it, write a new UUID into its <genid> on all hosts, so that Windows notices its older data");
 }
 
+/* --yes agrees to the loss of this VM's data, and not to the fencing of its host. */
+static enum exit_code check_fencing(const struct role_change *change, const char *resource)
+{
+	const char *risk = fencing_risk_suspect(cib_find_primitive(change->cib, resource),
+		status_active_node(scheduler_status(change->reply), resource));
+
+	return risk ? cli_error(0, "repair that first, or accept the risk with relevo stop", "%s",
+			      risk)
+		    : EXIT_OK;
+}
+
 enum exit_code disk_rewrite_check_stop(const struct disk_rewrite *rewrite, bool may_start)
 {
 	struct role_change change;
@@ -58,6 +80,8 @@ enum exit_code disk_rewrite_check_stop(const struct disk_rewrite *rewrite, bool 
 
 	change.is_confirmed = true; /* the caller asks */
 	change.is_restart = may_start && !rewrite->keeps_generation;
+	if (code == EXIT_OK)
+		code = check_fencing(&change, rewrite->resource);
 	return code == EXIT_OK ? role_change_check(&change, false) : code;
 }
 
@@ -113,6 +137,8 @@ enum exit_code disk_rewrite_stop(struct disk_rewrite *rewrite)
 		code = check_other_commands(change.cib, rewrite->resource);
 	if (code == EXIT_OK)
 		code = check_role_again(rewrite, change.cib);
+	if (code == EXIT_OK)
+		code = check_fencing(&change, rewrite->resource);
 	if (code != EXIT_OK)
 		return code;
 	note_stop(rewrite);

@@ -287,8 +287,11 @@ enum exit_code host_ask_all(struct host_call calls[], const char *self, const ch
 	host_call_all(self, calls, count, &deadline);
 	for (int i = 0; i < count && code == EXIT_OK; i++)
 		if (calls[i].status != 0)
-			code = cli_error(0, NULL, "nothing was done: cannot query '%s': %s",
-				hosts[i], calls[i].why);
+			code = cli_error(0,
+				calls[i].status < 0 && deadline_left(&deadline) <= 0
+					? "its storage may hang: see relevo status"
+					: NULL,
+				"nothing was done: cannot query '%s': %s", hosts[i], calls[i].why);
 	return code;
 }
 

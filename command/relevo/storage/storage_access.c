@@ -34,7 +34,7 @@ enum verdict { NEED_MET, NEED_UNMET, NEED_UNCHECKED };
 struct answer {
 	enum verdict verdict;
 	const char *text; /* the output of the check, or why the check was not made */
-	bool hangs;       /* the need is unmet because its storage does not answer */
+	bool hangs;       /* the storage or the host does not answer */
 };
 
 /* The lines for one question, by the part of the answer that they decide. */
@@ -102,7 +102,8 @@ static struct answer read_answer(struct queries *queries, const char *host, cons
 	/* A call that has failed may have been interrupted within its last part. */
 	if (!text || (call->status && !part[size]))
 		return (struct answer){ .verdict = NEED_UNCHECKED,
-			.text = call->status ? call->why : "its storage hangs" };
+			.text = call->status ? call->why : "its storage hangs",
+			.hangs = call->status <= 0 };
 	while (part + size > text + 1 && part[size - 1] == '\n')
 		size--;
 	text = arena_printf("%.*s", (int)(part + size - text - 1), text + 1);
@@ -335,20 +336,23 @@ const char *storage_access_check_writer(
 	bool is_pool = allow_list_is_pool(list);
 	struct volume_id volume;
 	struct answer file;
+	bool is_shared = storage_access_applies(vm) && !allow_list_local_host(vm);
 
 	if (list && !words_contain(&holders, writer))
 		return arena_printf("'%s' is not a host of '%s' (run the command on one of: %s)",
 			writer, xml_get(vm, "id"), words_join(&holders, ", "));
-	if (!storage_access_applies(vm) || allow_list_local_host(vm) || strchr(path, '\n'))
+	if (strchr(path, '\n'))
 		return NULL;
-	if (volume_parse(path, &volume) &&
+	if (is_shared && volume_parse(path, &volume) &&
 		(is_pool || strcmp(volume.group, cib_parameter(vm, "volume_group")) == 0))
 		return find_lack(self, writer, format_need("group", volume.group));
-	if (strncmp(path, "/dev/", 5) == 0 || !needs_files_in_advance(vm))
+	if (strncmp(path, "/dev/", 5) == 0)
 		return NULL;
 	file = ask_writer(self, writer, format_need("present", path));
 	if (file.hangs)
 		return file.text;
+	if (!is_shared || !needs_files_in_advance(vm))
+		return NULL;
 	if (is_pool)
 		return find_lack(self, writer, format_need("directory", path));
 	return file.verdict == NEED_MET ? NULL : check_fixed_writer(&holders, self, writer, path);

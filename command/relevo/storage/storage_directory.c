@@ -19,6 +19,7 @@
 #include "remote/volume.h"
 #include "storage/disk_openers.h"
 #include "storage/guest_users.h"
+#include "storage/storage.h"
 #include "storage/storage_access.h"
 #include "storage/storage_proof.h"
 
@@ -188,10 +189,14 @@ static const struct guest_disk *find_unplugged_disk(
 	return NULL;
 }
 
-/* The host that creates a file beside the first disk. */
-static const char *choose_writer(const struct guest *guest)
+static enum exit_code check_writer(const struct guest *guest, const char *path)
 {
-	return *guest->on ? guest->on : guest_nearest_host(guest)->host;
+	const char *writer = storage_choose_writer(guest);
+	const char *why = storage_access_check_writer(guest->primitive, guest->self, writer, path);
+
+	return why ? cli_error(0, NULL, "cannot add a disk to '%s' on '%s': %s", guest->name,
+			     writer, why)
+		   : EXIT_OK;
 }
 
 /*
@@ -205,7 +210,7 @@ static struct plan_step *plan_image(
 	const char *type = xml_get(
 		xml_child(guest_disk_element(added->definition, model, NULL), "driver"), "type");
 	const char *format = *type ? type : "raw";
-	const char *host = choose_writer(change->guest);
+	const char *host = storage_choose_writer(change->guest);
 
 	plan_add_step(change->early, host, "relevo_check_image_empty %s %s", added->path,
 		image_source_options(
@@ -242,12 +247,13 @@ static enum exit_code add_disk(struct disk_change *change, struct added_disk *ad
 	const struct guest_disk *first = guest->disk,
 				*unplugged = find_unplugged_disk(guest, added);
 	const char *dot = strrchr(first->path, '.'), *slash = strrchr(first->path, '/'), *user;
-	const char *why = storage_access_check_writer(
-		guest->primitive, guest->self, choose_writer(guest), first->path);
 
-	if (why)
-		return cli_error(0, NULL, "cannot add a disk to '%s' on '%s': %s", guest->name,
-			choose_writer(guest), why);
+	if (check_writer(guest, first->path) != EXIT_OK)
+		return EXIT_REFUSED;
+	/* The first disk may be a symbolic link from a local directory. */
+	if (check_writer(guest,
+		    arena_printf("%.*s", (int)(slash - first->path + 1), first->path)) != EXIT_OK)
+		return EXIT_REFUSED;
 	added->summary = "";
 	if (!added->definition)
 		return add_store(change, added);

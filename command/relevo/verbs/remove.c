@@ -13,6 +13,7 @@
 #include "cli/subcommand.h"
 #include "cluster/activities/drain_state.h"
 #include "cluster/fitness.h"
+#include "cluster/host_health/host_report.h"
 #include "cluster/node_status.h"
 #include "guest/drbd/drbd_edit.h"
 #include "guest/guest.h"
@@ -461,8 +462,11 @@ static void describe_plan(const struct guest *guest)
 static enum exit_code check_resources(const struct guest *guest)
 {
 	struct words ids = { 0 };
+	const char *hang = host_report_hang(guest->primitive, NULL);
 	enum exit_code code;
 
+	if (hang)
+		return cli_error(0, "repair that first", "'%s' stays: %s", guest->name, hang);
 	for (int i = 0; i <= guest->mirrors; i++)
 		words_add(&ids, xml_get(find_resource(guest, i), "id"));
 	code = drain_check_removal(guest->cib, guest->name, &ids);
@@ -490,8 +494,7 @@ enum exit_code remove_plan(struct plan *plan, const struct guest *guest)
 		return EXIT_REFUSED;
 	risk = fencing_risk_suspect(guest->primitive, guest->on);
 	if (risk)
-		return cli_error(0, "repair that first, or accept the risk with relevo stop",
-			"'%s' stays: %s", guest->name, risk);
+		return cli_error(0, "repair that first", "'%s' stays: %s", guest->name, risk);
 	if (guest->primitive)
 		host_list_warn_of_skipped(guest->primitive);
 	proof_require_same_guest(plan, guest);

@@ -188,13 +188,28 @@ struct host_report host_report_of(const xmlNode *cib, const char *node)
 	return host_report_parse(history_attribute(cib, node, HOST_REPORT_ATTRIBUTE));
 }
 
-const char *host_report_hang(const xmlNode *vm, const char *node)
+static const char *find_hang(const xmlNode *vm, const char *node)
 {
 	const struct host_report report = host_report_of(xmlDocGetRootElement(vm->doc), node);
 
 	host_faults_each (fault, &report.faults)
 		if (fault->code == FAULT_STORAGE_HANGS && !fault->is_over &&
 			words_contain(&fault->resources, xml_get(vm, "id")))
-			return fault->text;
+			return arena_printf("on '%s', %s", node, fault->text);
+	return NULL;
+}
+
+const char *host_report_hang(const xmlNode *vm, const char *node)
+{
+	if (!vm)
+		return NULL;
+	if (node)
+		return find_hang(vm, node);
+	cib_each_node (each, xmlDocGetRootElement(vm->doc)) {
+		const char *hang = find_hang(vm, xml_get(each, "uname"));
+
+		if (hang)
+			return hang;
+	}
 	return NULL;
 }

@@ -101,7 +101,8 @@ struct host_report host_report_parse(const char *text);
 /* The report of a node in a <cib>. */
 struct host_report host_report_of(const xmlNode *cib, const char *node);
 
-/* What the node reports if the storage of this VM's resource hangs there, or NULL. */
+/* NULL, or the node's report that the storage of this VM's resource hangs. With NULL for `node`,
+ * that of any node. `vm` may be NULL. */
 const char *host_report_hang(const xmlNode *vm, const char *node);
 
 #endif

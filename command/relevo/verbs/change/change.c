@@ -36,6 +36,7 @@
 #include "remote/plan_run.h"
 #include "remote/shell.h"
 #include "storage/guest_rewrite.h"
+#include "storage/storage.h"
 #include "storage/storage_proof.h"
 #include "verbs/change/change_cd.h"
 #include "verbs/change/change_context.h"
@@ -376,13 +377,14 @@ static enum exit_code plan_request(
 {
 	struct operation *operation = change->plan.operation;
 	const char *word = requests[index].word, *prefix;
-	const char *host = *change->guest.on ? change->guest.on : change->guest.self;
-	const char *hang = host_report_hang(change->guest.primitive, host);
+	const struct guest *guest = &change->guest;
+	const char *hang = host_report_hang(
+		guest->primitive, guest->mirrors ? NULL : storage_choose_writer(guest));
 	enum exit_code code;
 	int repeats = 0;
 
 	if (hang && changes_storage(requests[index].kind))
-		return cli_error(0, "repair it first", "nothing was done: on '%s', %s", host, hang);
+		return cli_error(0, "repair it first", "nothing was done: %s", hang);
 	for (int i = 0; i < index; i++)
 		repeats += strcmp(requests[i].word, word) == 0;
 	prefix = arena_printf("%s:%d:", word, repeats);
