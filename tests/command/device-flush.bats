@@ -68,6 +68,7 @@ flushes_disk() { # COMMANDS
 	ln -s real link
 	strace -f -o trace -e 'trace=/^(fdatasync|rename)' sh -ec '. ./library; relevo_edit_file /one/d link'
 	[ "$(grep -oE 'fdatasync|rename' trace | uniq | xargs)" = 'fdatasync rename' ]
+	sh -c '. ./library; ! relevo_edit_file "s|" link'
 	[ "$(readlink link) $(stat -c %a real) $(cat real)" = 'real 640 two' ]
 }
 

@@ -525,6 +525,19 @@ vmdk_vm() {
 	has "$output" 'of memory' 'may not start' 'is rolled back too'
 }
 
+@test "a restore refuses before its question if the stop could get the host fenced" {
+	local mark="op-status='0' transition-key='2:5:0:$UUID'"
+	make_hosts
+	on_files
+	stand_in crm_simulate "CIB_file=$WORK/cib.xml exec /usr/sbin/crm_simulate \"\$@\""
+	sed -i "s/Stopped/Started/; /<status>/s|/>|><lrm id='1'><lrm_resources><lrm_resource id='vm_web' class='ocf' provider='relevo' type='domain'>\
+<lrm_rsc_op id='last' operation='start' interval='0' call-id='2' rc-code='0' $mark/>\
+<lrm_rsc_op id='stalled' operation='monitor' interval='10000' call-id='3' rc-code='190' $mark last-rc-change='$EPOCHSECONDS' \
+exit-reason='gets no answer from a disk'/></lrm_resource></lrm_resources></lrm></node_state>|" cib.xml
+	run -2 relevo restore backup --replace --timeout=60s </dev/null
+	has "${lines[-1]}" 'kvm-01 would then be fenced' 'accept the risk with relevo stop'
+}
+
 @test "remove leaves another host's libvirt domain alone that only has the VM's name" {
 	make_hosts
 	on_files

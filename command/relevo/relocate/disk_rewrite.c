@@ -40,8 +40,8 @@ enum exit_code disk_rewrite_begin(struct disk_rewrite *ret, const char *resource
 	 */
 	hang = host_report_hang(primitive, NULL);
 	if (hang)
-		return cli_error(0, "repair that first", "the disks of '%s' are unchanged: %s",
-			resource, hang);
+		return cli_error(
+			0, HANG_HINT, "the disks of '%s' are unchanged: %s", resource, hang);
 	*ret = (struct disk_rewrite){ .resource = resource,
 		.operation = operation_new(cib, "vm", resource, topic),
 		.incomplete = incomplete_disks_list(xmlDocGetRootElement(cib), resource) };
@@ -80,6 +80,8 @@ enum exit_code disk_rewrite_check_stop(const struct disk_rewrite *rewrite, bool 
 
 	change.is_confirmed = true; /* the caller asks */
 	change.is_restart = may_start && !rewrite->keeps_generation;
+	if (code == EXIT_OK)
+		code = role_change_check_managed(&change);
 	if (code == EXIT_OK)
 		code = check_fencing(&change, rewrite->resource);
 	return code == EXIT_OK ? role_change_check(&change, false) : code;

@@ -466,7 +466,7 @@ static enum exit_code check_resources(const struct guest *guest)
 	enum exit_code code;
 
 	if (hang)
-		return cli_error(0, "repair that first", "'%s' stays: %s", guest->name, hang);
+		return cli_error(0, HANG_HINT, "'%s' stays: %s", guest->name, hang);
 	for (int i = 0; i <= guest->mirrors; i++)
 		words_add(&ids, xml_get(find_resource(guest, i), "id"));
 	code = drain_check_removal(guest->cib, guest->name, &ids);

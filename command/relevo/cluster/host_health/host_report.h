@@ -105,4 +105,6 @@ struct host_report host_report_of(const xmlNode *cib, const char *node);
  * that of any node. `vm` may be NULL. */
 const char *host_report_hang(const xmlNode *vm, const char *node);
 
+#define HANG_HINT "repair that first, or shut that host down"
+
 #endif

@@ -137,8 +137,8 @@ relevo_install_files() (
 		fi
 		[ -d "${file%/*}" ] || mkdir -p "${file%/*}"
 		cp -p "$new" "$file"
-		sync --file-system "$file"
 	done
+	find . -type f -printf '/%h\0' | sort -zu | xargs -0r sync --file-system
 )
 
 # HOST: lets resources run on this host if it meets their requirements, and names the others. For each

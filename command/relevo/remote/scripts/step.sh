@@ -116,7 +116,7 @@ relevo_flush_system() (
 
 # DRAFT FILE: a power cut leaves the old file or the whole draft.
 relevo_install_draft() (
-	sync --data "$1"
+	sync --data "$1" || exit
 	mv "$1" "$2"
 )
 
@@ -124,8 +124,9 @@ relevo_install_draft() (
 relevo_edit_file() (
 	file=$(readlink -f -- "$2")
 	new=$file.$(uname -n).new
-	cp -p "$file" "$new"
-	sed "$1" "$file" >"$new"
+	# cp fails if a host that shares the directory replaces the file at the same moment.
+	relevo_await 2 0.1 cp -p "$file" "$new" || exit
+	sed "$1" "$file" >"$new" || exit
 	relevo_install_draft "$new" "$file"
 )
 
