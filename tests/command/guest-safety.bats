@@ -527,6 +527,7 @@ last-rc-change='$EPOCHSECONDS' exit-reason='gets no answer from a disk' transiti
 	[ ! -e /etc/relevo/web.xml ]
 }
 
+# shellcheck disable=SC2016 # the stand-ins expand their own variables
 @test "a new image is created only by a host of the VM whose shared mount answers" {
 	local list
 	truncate -s 1M "$WORK/shared/shop.img"
