@@ -158,6 +158,11 @@ const struct host_facts *guest_nearest_host(const struct guest *guest)
 	return guest->facts;
 }
 
+const char *guest_choose_writer(const struct guest *guest)
+{
+	return *guest->on ? guest->on : guest_nearest_host(guest)->host;
+}
+
 const struct hypervisor *guest_hypervisor(const struct guest *guest)
 {
 	if (guest->primitive)

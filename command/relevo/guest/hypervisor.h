@@ -64,6 +64,9 @@ const struct hypervisor *hypervisor_of_resource(
 /* Of the VM's hosts, the one on which this command runs, or else the first. */
 const struct host_facts *guest_nearest_host(const struct guest *guest);
 
+/* The host that creates or changes a disk of a VM on shared storage. */
+const char *guest_choose_writer(const struct guest *guest);
+
 /* Of this VM. One that is not in the CIB has that of this host, or else of its first host. */
 const struct hypervisor *guest_hypervisor(const struct guest *guest);
 

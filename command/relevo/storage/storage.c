@@ -150,11 +150,6 @@ static const char *find_first_directory(const struct guest *guest, const xmlNode
 	return NULL;
 }
 
-const char *storage_choose_writer(const struct guest *guest)
-{
-	return *guest->on ? guest->on : guest_nearest_host(guest)->host;
-}
-
 bool storage_has_groups(const struct guest *guest)
 {
 	for (int i = 0; i < guest->count; i++)

@@ -34,9 +34,6 @@ bool storage_is_replicated(const char *path);
 /* True if the parameters of a VM's resource name its storage, so that it can be a model. */
 bool storage_is_named_by(const xmlNode *primitive);
 
-/* The host that creates or changes a disk of a VM on shared storage. */
-const char *storage_choose_writer(const struct guest *guest);
-
 /* True if any host of the VM has a volume group. */
 bool storage_has_groups(const struct guest *guest);
 

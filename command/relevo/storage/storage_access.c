@@ -103,7 +103,7 @@ static struct answer read_answer(struct queries *queries, const char *host, cons
 	if (!text || (call->status && !part[size]))
 		return (struct answer){ .verdict = NEED_UNCHECKED,
 			.text = call->status ? call->why : "its storage hangs",
-			.hangs = call->status <= 0 };
+			.hangs = call->status < 0 };
 	while (part + size > text + 1 && part[size - 1] == '\n')
 		size--;
 	text = arena_printf("%.*s", (int)(part + size - text - 1), text + 1);

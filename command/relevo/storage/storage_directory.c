@@ -19,7 +19,6 @@
 #include "remote/volume.h"
 #include "storage/disk_openers.h"
 #include "storage/guest_users.h"
-#include "storage/storage.h"
 #include "storage/storage_access.h"
 #include "storage/storage_proof.h"
 
@@ -191,7 +190,7 @@ static const struct guest_disk *find_unplugged_disk(
 
 static enum exit_code check_writer(const struct guest *guest, const char *path)
 {
-	const char *writer = storage_choose_writer(guest);
+	const char *writer = guest_choose_writer(guest);
 	const char *why = storage_access_check_writer(guest->primitive, guest->self, writer, path);
 
 	return why ? cli_error(0, NULL, "cannot add a disk to '%s' on '%s': %s", guest->name,
@@ -210,7 +209,7 @@ static struct plan_step *plan_image(
 	const char *type = xml_get(
 		xml_child(guest_disk_element(added->definition, model, NULL), "driver"), "type");
 	const char *format = *type ? type : "raw";
-	const char *host = storage_choose_writer(change->guest);
+	const char *host = guest_choose_writer(change->guest);
 
 	plan_add_step(change->early, host, "relevo_check_image_empty %s %s", added->path,
 		image_source_options(

@@ -36,7 +36,6 @@
 #include "remote/plan_run.h"
 #include "remote/shell.h"
 #include "storage/guest_rewrite.h"
-#include "storage/storage.h"
 #include "storage/storage_proof.h"
 #include "verbs/change/change_cd.h"
 #include "verbs/change/change_context.h"
@@ -379,7 +378,7 @@ static enum exit_code plan_request(
 	const char *word = requests[index].word, *prefix;
 	const struct guest *guest = &change->guest;
 	const char *hang = host_report_hang(
-		guest->primitive, guest->mirrors ? NULL : storage_choose_writer(guest));
+		guest->primitive, guest->mirrors ? NULL : guest_choose_writer(guest));
 	enum exit_code code;
 	int repeats = 0;
 
