@@ -256,7 +256,8 @@ class Dice:
         return f"recover {self._vm()}"
 
     def _serve(self) -> str:
-        return f"serve www --address={self.site.network}.100/24 --to={self.site.network}.4:2049 --tcp"
+        """The backend is the sshd of a host, because the VMs have no network stack."""
+        return f"serve www --address={self.site.network}.100/24 --to={self.site.network}.3:22 --port=2222 --tcp"
 
     def _drain(self) -> str:
         relocations = self.sequence.seen.status.get("relocations", ())
