@@ -26,6 +26,21 @@ FILE=/etc/relevo/www.cfg
 	[ "$(snapshot)" = "$before" ]
 }
 
+@test "a host that was off when a service was created stays noted until the service has it" {
+	local backends
+	with_hosts 2 web1=192.0.2.151
+	for backends in '--to=web*:80' ''; do
+		set_offline kvm-02
+		relevo serve www --address=192.0.2.100/24 ${backends:+"$backends"} --yes
+		[ "$(hosts_of www-ip1) $(in_cib '//*[@name="relevo-service-www.absent"]/@value')" = 'kvm-01 kvm-02' ]
+		set_online kvm-02
+		relevo serve www --yes
+		[ "$(hosts_of www-ip1)" = 'kvm-01 kvm-02' ]
+		run -1 grep www.absent cib.xml
+		relevo remove www --yes
+	done
+}
+
 @test "a file that relevo did not write is neither overwritten nor deleted" {
 	with_hosts 2
 	make_certificate own

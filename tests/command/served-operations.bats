@@ -125,6 +125,10 @@ live() { # EXIT-CODE SUBCOMMAND [OPTION...]
 	live 1 status
 	has '^! www: its certificate expires on ' '^! www: a has missed a change'
 	setting holders lb1,lb2
+	setting absent b,lb2
+	live 1 status
+	[ "$(grep 'missed a change' <<<"$output" | cut -d ' ' -f 3)" = b ]
+	setting absent lb2
 	setting lifetime $((40 * 86400))
 	live 0 status
 	setting expires 1700000000

@@ -18,6 +18,7 @@
  * Beside the user's settings, the property set has these keys:
  *   backends  the servers in the file
  *   holders   the hosts that may have the file and the certificate
+ *   absent    the hosts that were left out because they were off; only relevo status reads it
  *   expires   when the certificate that must be renewed first expires, as time(2)
  *   lifetime  for how many seconds that certificate is valid in all
  *   expiring  its first name, if there are several certificates

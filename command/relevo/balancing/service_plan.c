@@ -153,6 +153,8 @@ static void plan_end(const struct service *service, struct cib_draft *draft, str
 	if (service->certificate || !service->settings.value[SERVICE_TLS])
 		store_expiry(service, draft);
 	service_store(service, draft, "holders", list_holders(service, true));
+	if (!service->keeps_hosts)
+		service_store(service, draft, "absent", words_join(&service->absent, ","));
 	service_store(service, draft, "state", arena_printf("%08x", (unsigned)words_hash(&all)));
 	plan_commit_draft(plan, draft, NULL);
 }

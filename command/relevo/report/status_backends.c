@@ -392,16 +392,17 @@ static bool report_missing_backends(struct finder *finder, const struct balanced
 	return true;
 }
 
-/* A host stays among the holders if it was not online when it was taken out of the allow list. */
+/* A host that was not online was left out, or stays a holder outside the allow list. */
 static void find_returned_hosts(struct finder *finder, const struct balanced *one)
 {
-	const struct words *holders = words_split_list(served_setting(&one->served, "holders"));
+	const struct words *noted = words_split_list(arena_printf("%s,%s",
+		served_setting(&one->served, "holders"), served_setting(&one->served, "absent")));
 	const struct cluster_state *cluster = &finder->query->cluster;
 
 	for (int i = 0; i < cluster->nodes; i++) {
 		const char *name = cluster->node[i].name;
 
-		if (!node_set_has(cluster_members(cluster), i) || !words_contain(holders, name) ||
+		if (!node_set_has(cluster_members(cluster), i) || !words_contain(noted, name) ||
 			served_has_host(&one->served, name))
 			continue;
 		set_advice(finder, "This updates the files of that host.", "relevo", "serve",
