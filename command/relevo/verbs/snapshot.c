@@ -217,6 +217,7 @@ static void plan_snapshot(struct plan *plan, const struct guest *guest,
 	if (*guest->on)
 		plan_add_commands(plan, guest->on, resume)->title = "resuming the VM";
 	step = plan_add_step(plan, guest->all, "relevo_flush_lvm");
+	shell_add(&step->run, "sync " SNAPSHOT_DIRECTORY); /* it may be a mount point */
 	shell_add(
 		&step->run, "relevo_check_vm_snapshot %s %lld %d", guest->uuid, now, parts->count);
 	step = plan_add_commands(plan, guest->self,
