@@ -185,14 +185,16 @@ static void read_definition(struct guest *guest)
 		snprintf(guest->domain, sizeof(guest->domain), "%s", guest->name);
 }
 
-/*
- * The command that prints the VM's files, the definitions of all VMs, DRBD's files, and what
- * libvirt knows about `domain` unless that is "".
- */
+struct commands guest_facts_command(const struct guest *guest, const char *domain)
+{
+	return shell_command(
+		"relevo_guest_facts %s %s %s %s", guest->file, guest->uri, guest->name, domain);
+}
+
+/* The same, and the definitions of all VMs. */
 static struct commands facts_command(const struct guest *guest, const char *domain)
 {
-	struct commands query = shell_command(
-		"relevo_guest_facts %s %s %s %s", guest->file, guest->uri, guest->name, domain);
+	struct commands query = guest_facts_command(guest, domain);
 
 	shell_append(&query, storage_users_query(xmlDocGetRootElement(guest->cib)));
 	return query;

@@ -34,6 +34,10 @@ struct guest_wish {
  */
 enum exit_code guest_read_new(struct guest *ret, const char *name, const struct guest_wish *wish);
 
+/* The query for the VM's files, DRBD's files, and what libvirt knows about `domain` unless that is
+ * "". */
+struct commands guest_facts_command(const struct guest *guest, const char *domain);
+
 /* Runs a query on all of the VM's hosts, and reports a failure. The replies are in the arena. */
 enum exit_code guest_ask_hosts(const struct guest *guest, struct commands query, const char *ret[]);
 

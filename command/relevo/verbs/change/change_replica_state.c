@@ -190,10 +190,7 @@ static enum exit_code query_hosts(
 	ret->all = words_join(hosts, " ");
 	code = host_facts_read(ret->facts, ret->self, ret->hosts, ret->count);
 	if (code == EXIT_OK)
-		code = guest_ask_hosts(ret,
-			shell_command("relevo_guest_facts %s %s %s %s", ret->file, ret->uri,
-				ret->name, ret->domain),
-			ret->reply);
+		code = guest_ask_hosts(ret, guest_facts_command(ret, ret->domain), ret->reply);
 	if (code == EXIT_OK)
 		guest_find_parts(ret);
 	return code;
