@@ -1178,6 +1178,8 @@ print(*(one["what"] for one in json.load(sys.stdin)["findings"] if one["check"] 
 	sed -i '/cluster_name/a keyfile: /etc/keys/ring' host/h{1..3}/corosync/corosync.conf
 	plan join h4
 	grep -qx 'relevo_copy_key_file h4' plan
+	run -2 on h1 'relevo join h4 --yes'
+	[[ ${lines[-1]} == *"nothing was done"*"/etc/keys/ring of corosync.conf is missing"* ]] || fail "$output"
 }
 
 @test "leave is refused while a remaining host shuts down" {

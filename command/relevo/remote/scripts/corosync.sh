@@ -84,10 +84,15 @@ relevo_print_identity() (
 	cat /etc/corosync/corosync.conf 2>/dev/null || :
 )
 
+relevo_check_key_file() (
+	file=$(relevo_key_file)
+	[ -s "$file" ] || relevo_fail "the keyfile $file of corosync.conf is missing or empty (copy it from another node)"
+)
+
 # HOST: gives it the key that corosync.conf names with keyfile. A different file of that name is kept as a backup.
 relevo_copy_key_file() (
+	relevo_check_key_file
 	file=$(relevo_key_file)
-	[ -s "$file" ] || relevo_fail "the keyfile $file of corosync.conf is missing or empty"
 	# shellcheck disable=SC2016 # the remote shell expands it; the path and a checksum come first on standard input
 	{ printf '%s\n' "$file"; cksum <"$file"; cat "$file"; } | ssh "$1" 'set -e; umask 077; IFS= read -r file; read -r sum
 		mkdir -p "${file%/*}"; new=$file.$(uname -n).new; cat >"$new"; [ "$(cksum <"$new")" = "$sum" ]

@@ -381,8 +381,12 @@ static void plan_keys(struct join *join, const char *host)
 	plan_add_step(&join->plan, join->self,
 		"relevo_copy_existing %s /etc/corosync /etc/corosync/authkey /etc/corosync/qdevice /etc/corosync/uidgid.d",
 		host);
-	if (corosync_conf_get(join->conf, "totem.keyfile", file))
-		plan_add_step(&join->plan, join->self, "relevo_copy_key_file %s", host);
+	if (!corosync_conf_get(join->conf, "totem.keyfile", file))
+		return;
+	plan_add_check(&join->plan, join->self, "there is no key to copy",
+		shell_command("relevo_check_key_file"))
+		->needs_locks = true;
+	plan_add_step(&join->plan, join->self, "relevo_copy_key_file %s", host);
 }
 
 void join_plan_corosync(struct join *join)
