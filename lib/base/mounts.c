@@ -8,6 +8,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "file.h"
+
 #define ENTRY_MAX (4 * PATH_MAX) /* a line of either table */
 #define LINKS_MAX 40
 #define BINDS_MAX 4
@@ -22,24 +24,25 @@ static size_t measure(const char *directory)
 	return length;
 }
 
+static bool is_same(const char *path, const char *directory)
+{
+	return strlen(path) == measure(directory) && strncmp(path, directory, strlen(path)) == 0;
+}
+
 static bool is_within(const char *path, const char *directory)
 {
-	size_t length = measure(directory);
-
-	return strncmp(path, directory, length) == 0 && (!path[length] || path[length] == '/');
+	return is_same(path, directory) || file_is_below(path, directory);
 }
 
 bool mounts_has(const char *directory)
 {
 	FILE *table = setmntent("/proc/self/mounts", "re");
-	size_t length = measure(directory);
 	char line[ENTRY_MAX];
 	struct mntent entry;
 	bool is_found = false;
 
 	while (table && !is_found && getmntent_r(table, &entry, line, sizeof(line)))
-		is_found = strlen(entry.mnt_dir) == length &&
-			   memcmp(entry.mnt_dir, directory, length) == 0;
+		is_found = is_same(entry.mnt_dir, directory);
 	if (table)
 		endmntent(table);
 	return is_found;

@@ -136,7 +136,7 @@ static int do_restore(const struct virt_request *request)
 	 * disks. */
 	if (mounts_find_missing(request->argument, missing))
 		return helper_answer(EIO,
-			"cannot look for its saved memory: '%s' of /etc/fstab is not mounted",
+			"cannot look for its saved memory: '%s' of /etc/fstab is not mounted (mount it)",
 			missing);
 	if (stat(request->argument, &status) < 0)
 		return errno == ENOENT ? helper_answer(0, "none")

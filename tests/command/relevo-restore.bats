@@ -590,6 +590,11 @@ disk_xml() { # TARGET PATH [ELEMENTS]
 	echo '  4194304' >"$bin/size"
 	refused "the disk is not known to be empty" "$backup" --replace </dev/null
 	refused --yes "$backup" --replace hda=/dev/san/guest </dev/null
+	crm_simulate --xml-file "$cib" --simulate --node-up="$(uname -n)" --save-output "$cib" >/dev/null
+	refused "the disk is not known to be empty" "$backup" --replace </dev/null
+	printf '#!/bin/sh\ncase $* in "compare -q -U "*/dev/san/guest) exit 0 ;; esac\nexec /usr/bin/qemu-img "$@"\n' |
+		install /dev/stdin "$bin/qemu-img" # the volume is empty where the VM runs
+	refused --yes "$backup" --replace </dev/null
 	echo '  512' >"$bin/size"
 	refused "it has 512 bytes" "$backup" --replace hda=/dev/san/guest </dev/null
 	: >"$bin/size"
@@ -744,6 +749,22 @@ disk_xml() { # TARGET PATH [ELEMENTS]
 	echo "nas:/vms $BATS_TEST_TMPDIR/our nfs defaults 0 0" >/etc/fstab # only the beginning of the name
 	refused --yes "$backup" --replace </dev/null
 	: >/etc/fstab
+}
+
+@test "a restore refuses in time if the directory of the saved memory hangs" {
+	local hungfs
+	mkdir "$BATS_TEST_TMPDIR/hung"
+	echo '/dev/sda1 / ext4 defaults 0 1' >/etc/fstab
+	recorded_guest snapshot="$BATS_TEST_TMPDIR/hung/saved"
+	"$ROOT/build/fakes/hungfs" -f "$BATS_TEST_TMPDIR/hung" 3>&- &
+	hungfs=$!
+	until_true 20 grep -q "$BATS_TEST_TMPDIR/hung " /proc/self/mounts
+	kill -STOP $hungfs # so that lookups hang too
+	run timeout 30 relevo restore "$backup" --replace --timeout=3s
+	kill -KILL $hungfs
+	umount -l "$BATS_TEST_TMPDIR/hung"
+	: >/etc/fstab
+	[[ $status = 2 && $output == *"cannot look for the saved memory"* ]] || fail "$status: $output"
 }
 
 @test "no node may start a VM while its shared volumes are written, even after its target-role is removed" {

@@ -136,7 +136,8 @@ int restore_place_check_size(
 	if (capacity < 0 && access(disk->path, F_OK) < 0) {
 		capacity = find_volume_size(disk->path);
 		if (capacity <= 0)
-			return refuse(ENOENT, why, "this host does not see that device or volume");
+			return refuse(ENOENT, why,
+				"this host does not see that device or volume (connect its storage, or run this on another host)");
 	}
 	if (capacity <= 0 || capacity >= size)
 		return 0;

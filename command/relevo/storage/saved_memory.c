@@ -8,6 +8,7 @@
 #include "base/file.h"
 #include "base/helper.h"
 #include "base/mounts.h"
+#include "base/parallel.h"
 #include "cli/common.h"
 #include "cluster/session.h"
 
@@ -25,12 +26,33 @@ static enum exit_code set_managed_save_aside(const char *uri, const char *name)
 	return EXIT_OK;
 }
 
+static const char *searched_directory;
+
+/* The result is the mount point that is missing, or "". */
+static void search_mount(int number, void *result)
+{
+	(void)number;
+	if (!mounts_find_missing(searched_directory, result))
+		*(char *)result = '\0';
+}
+
 enum exit_code saved_memory_check_visible(const xmlNode *primitive)
 {
-	const char *directory = primitive ? cib_parameter(primitive, "snapshot") : "";
-	char missing[PATH_MAX];
+	const char *const guard = NULL;
+	char missing[PATH_MAX] = "";
+	int error = 0, r;
 
-	if (!*directory || !mounts_find_missing(directory, missing))
+	searched_directory = primitive ? cib_parameter(primitive, "snapshot") : "";
+	if (!*searched_directory)
+		return EXIT_OK;
+	r = parallel_guarded(
+		search_mount, 1, missing, sizeof(missing), &guard, &error, session_deadline());
+	if (r < 0 || error < 0)
+		return cli_error(r < 0 ? -r : -error,
+			"repair its storage, or run this on another host",
+			"nothing was done: cannot look for the saved memory of '%s' in '%s'",
+			xml_get(primitive, "id"), searched_directory);
+	if (!*missing)
 		return EXIT_OK;
 	return cli_error(0, "mount it, or run this on another host",
 		"nothing was done: '%s' of /etc/fstab is not mounted, and may have the saved memory of '%s'",

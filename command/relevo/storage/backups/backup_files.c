@@ -18,9 +18,6 @@
 
 #define DIGITS ((size_t)2 * SHA256_DIGEST_SIZE)
 
-/* Reading a disk to its end may take hours. */
-#define COMPARE_TIMEOUT_MS (1LL << 40)
-
 bool backup_sums_parse(const char *text, struct backup_files *files)
 {
 	while (*(text += strspn(text, "\r\n"))) {

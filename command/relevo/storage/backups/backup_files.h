@@ -31,6 +31,9 @@ bool backup_sums_parse(const char *text, struct backup_files *files);
 /* True if the name is a regular file whose content has the listed checksum. */
 bool backup_file_matches(int directory_fd, const struct backup_files *files, const char *name);
 
+/* Reading a disk to its end may take hours. */
+#define COMPARE_TIMEOUT_MS (1LL << 40)
+
 /* True if an image or a disk is proven to contain only zeroes. */
 bool backup_disk_is_empty(const char *path, const char *format);
 

@@ -37,7 +37,7 @@ struct restore {
 	struct disk_rewrite rewrite; /* of that resource */
 	bool may_stop;               /* a VM that the cluster runs is no reason to refuse */
 	bool must_stop;              /* it does or would, so its disks cannot be opened yet */
-	bool runs;                   /* it is active on some node */
+	const char *active_node;     /* where it runs, or NULL */
 	bool is_held;                /* by vm_hold.h */
 	bool is_created;            /* this command has added it to the cluster, with empty disks */
 	bool may_fill;              /* an interrupted restore has added it in that way */

@@ -13,6 +13,8 @@
 #include "guest/host_list.h"
 #include "guest/images/image.h"
 #include "guest/storage_users.h"
+#include "remote/shell.h"
+#include "remote/ssh.h"
 #include "storage/backups/backup_files.h"
 #include "storage/overwrite_proof.h"
 #include "storage/storage.h"
@@ -212,6 +214,23 @@ static const struct storage_user *find_unknown_guest(const struct storage_users 
 	return user;
 }
 
+/*
+ * A shared volume can be read only where its VM runs. That answer only permits the stop, after
+ * which this host reads the volume itself.
+ */
+static bool is_empty(const struct restore *restore, const struct vm_reference *disk)
+{
+	auto_free char *reply = NULL;
+
+	if (!restore->must_stop || !restore->active_node || access(disk->path, F_OK) == 0)
+		return backup_disk_is_empty(disk->path, disk->format);
+	reply = host_run(session_self(), restore->active_node,
+		shell_command("qemu-img compare -q -U -f raw -F %s /dev/null %s", disk->format,
+			disk->path),
+		COMPARE_TIMEOUT_MS, NULL);
+	return reply;
+}
+
 /* Why a present disk may have data that the backup does not replace, or NULL. */
 static const char *find_doubt_about_own(const struct restore *restore,
 	const struct vm_reference *disk, const struct storage_use *own)
@@ -222,7 +241,7 @@ static const char *find_doubt_about_own(const struct restore *restore,
 	if ((is_same && !has_other_uuid(restore) && has_name) || restore->is_created ||
 		(restore->may_fill && !has_other_uuid(restore) &&
 			words_contain(&restore->rewrite.incomplete, own->target)) ||
-		backup_disk_is_empty(disk->path, disk->format))
+		is_empty(restore, disk))
 		return NULL;
 	if (has_other_uuid(restore))
 		return arena_printf(

@@ -99,8 +99,10 @@ static enum exit_code check_cluster(struct restore *restore)
 	if (restore->is_clustered)
 		r = document ? 0 : session_explain(why);
 	if (document) {
+		const char *node = status_active_node(monitor_status(document), restore->resource);
+
 		stopped = status_stays_stopped(monitor_status(document), restore->resource);
-		restore->runs = *status_active_node(monitor_status(document), restore->resource);
+		restore->active_node = *node ? arena_printf("%s", node) : NULL;
 	}
 	if (r < 0 && is_cluster_host(restore) && may_be_resource(restore))
 		return cli_error(0, "start Pacemaker here, or restore a copy with --name",
@@ -294,7 +296,7 @@ enum exit_code restore_hold_volumes(struct restore *restore)
 	for (int i = 0; i < restore->guest.count; i++)
 		words_add(&places, restore->guest.disks[i].path);
 	if (restore->must_stop)
-		return restore->runs ? vm_hold_check(&hold, &places) : EXIT_OK;
+		return restore->active_node ? vm_hold_check(&hold, &places) : EXIT_OK;
 	for (int i = 0; i < restore->guest.count; i++)
 		if (restore_find_disk_at(restore, restore->guest.disks[i].path))
 			device_writer_claim(restore->guest.disks[i].path);
