@@ -751,16 +751,16 @@ disk_xml() { # TARGET PATH [ELEMENTS]
 	: >/etc/fstab
 }
 
-@test "a restore refuses in time if the directory of the saved memory hangs" {
+@test "a restore refuses in time if the search for the mount of the saved memory hangs" {
 	local hungfs
 	mkdir "$BATS_TEST_TMPDIR/hung"
-	echo '/dev/sda1 / ext4 defaults 0 1' >/etc/fstab
-	recorded_guest snapshot="$BATS_TEST_TMPDIR/hung/saved"
+	echo "nas:/vms $BATS_TEST_TMPDIR/hung/nfs nfs defaults 0 0" >/etc/fstab
+	recorded_guest snapshot=/var/lib/libvirt/saved
 	"$ROOT/build/fakes/hungfs" -f "$BATS_TEST_TMPDIR/hung" 3>&- &
 	hungfs=$!
 	until_true 20 grep -q "$BATS_TEST_TMPDIR/hung " /proc/self/mounts
 	kill -STOP $hungfs # so that lookups hang too
-	run timeout 30 relevo restore "$backup" --replace --timeout=3s
+	run timeout 60 relevo restore "$backup" --replace --timeout=8s
 	kill -KILL $hungfs
 	umount -l "$BATS_TEST_TMPDIR/hung"
 	: >/etc/fstab
