@@ -201,7 +201,8 @@ static const struct certificate *find_served(
 	const struct certificate *served = NULL;
 	int best = 0;
 
-	for (const struct certificate *one = list->each; one < list->each + list->count; one++) {
+	for (const struct certificate *one = list->each; one && one < list->each + list->count;
+		one++) {
 		int rank = 1 + words_contain(&one->names, name) +
 			   2 * (strcmp(one->algorithm, algorithm) == 0);
 
@@ -259,7 +260,8 @@ static enum exit_code check_successors(struct service *service, const struct cer
 	const struct words *removed = &service->certificate_changes.removed;
 	bool stays = has_certificate(list, one);
 
-	for (const struct certificate *new = list->each; new < list->each + list->count; new ++) {
+	for (const struct certificate *new = list->each; new &&new < list->each + list->count;
+		new ++) {
 		const struct words names = list_taken_over(one, old, new, list, removed);
 
 		if (has_certificate(old, new))

@@ -308,7 +308,8 @@ json_t *status_relocations_json(const struct cluster_state *cluster, long long n
 	struct entries entries = list_entries(cluster, now);
 	json_t *list = json_array();
 
-	for (const struct entry *one = entries.each; one < entries.each + entries.count; one++)
+	for (const struct entry *one = entries.each; one && one < entries.each + entries.count;
+		one++)
 		json_array_append_new(list, activity_json(&one->shown, one->state, one->text));
 	return list;
 }

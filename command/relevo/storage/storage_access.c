@@ -207,7 +207,7 @@ static void fetch_definitions(const char *self, struct storage_access questions[
 		if (find_definition_need(&questions[i]))
 			add_need(&queries, questions[i].host, find_definition_need(&questions[i]));
 	run_queries(self, &queries, &slice);
-	for (struct storage_access *question = questions; question < questions + count;
+	for (struct storage_access *question = questions; question && question < questions + count;
 		question++) {
 		const char *line = find_definition_need(question), *text;
 		struct answer answer;

@@ -52,8 +52,8 @@ int backup_snapshots_plan(
 /* If the WWNs cannot tell a shared group from that of a cloned host, the transport decides. */
 static bool is_shared(const struct host_group *own, const struct host_facts *peer)
 {
-	for (const struct host_group *other = peer->group; other < peer->group + peer->groups;
-		other++) {
+	for (const struct host_group *other = peer->group;
+		other && other < peer->group + peer->groups; other++) {
 		enum group_match match = guest_compare_groups(own, other->uuid, other->wwns);
 
 		if (match == GROUP_SAME)

@@ -151,7 +151,8 @@ static struct host_faults check_network(const struct inventory *inventory)
 		if (inventory->each[i].kind == DEPENDS_ON_INTERFACE && *inventory->each[i].name)
 			words_add_once(&interfaces, inventory->each[i].name);
 	host_network_check(&interfaces, &faults);
-	for (struct host_fault *fault = faults.each; fault < faults.each + faults.count; fault++)
+	for (struct host_fault *fault = faults.each; fault && fault < faults.each + faults.count;
+		fault++)
 		for (int i = 0; fault->code != FAULT_REDUNDANCY && i < inventory->count; i++) {
 			const struct dependency *one = &inventory->each[i];
 			const char *name = *one->name ? one->name : default_interface;

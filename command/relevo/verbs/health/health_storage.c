@@ -117,7 +117,7 @@ static struct probe *list_probes(const struct inventory *inventory, int *ret_cou
 	int count = 0;
 
 	for (const struct dependency *one = inventory->each;
-		one < inventory->each + inventory->count; one++) {
+		one && one < inventory->each + inventory->count; one++) {
 		const char *subject = one->name, *slash = strrchr(subject, '/');
 		int at = 0;
 

@@ -380,7 +380,8 @@ void join_check_pool(struct join *join)
 
 void join_describe_pool(void)
 {
-	for (const struct target *target = pool.target; target < pool.target + pool.count; target++)
+	for (const struct target *target = pool.target; target && target < pool.target + pool.count;
+		target++)
 		if (target->vms)
 			printf("  %-8s is prepared for %d VM%s, and may run those for which it has the storage, networks and CPU\n",
 				target->node->name, target->vms, target->vms == 1 ? "" : "s");
