@@ -19,7 +19,7 @@ import time
 from collections import Counter
 
 PORT = 80
-PATIENCE_S = 5
+PATIENCE_S = int(os.environ.get("VISITORS_PATIENCE") or 5)
 LONG_S = 0.1  # who waits longer until it is connected has noticed something
 # Closed by a reset: no port is kept for a minute.
 AT_ONCE = struct.pack("ii", 1, 0)

@@ -173,7 +173,7 @@ visit() { # RATE STAY ADDRESS
 	rm -f "$STATE/visit" "$STATE/visits"
 	cp "$TESTS/support/visitors.py" "$STATE/"
 	mkfifo "$STATE/visit"
-	lab run client python3 -B /run/lab/visitors.py "$@" <"$STATE/visit" >"$STATE/visits" 3>&- &
+	lab run client env VISITORS_PATIENCE="${patience-}" python3 -B /run/lab/visitors.py "$@" <"$STATE/visit" >"$STATE/visits" 3>&- &
 	exec 8>"$STATE/visit"
 	until_true 30 test -s "$STATE/visits"
 }
@@ -300,6 +300,7 @@ bring_back() { # NODE
 
 # The new node has it already, or is only about to.
 @test "the new node dies in the middle of a move: the old one serves, and who stayed there does not notice" {
+	local patience=15 # TCP retransmits after 3, 6.2 and 12.6 s, and the fencing takes 3 to 4 s
 	for moment in migrate_from monitor; do
 		interpose b "[ \$1 != $moment ] || { touch /run/lab/reached; exec sleep 600; }"
 		rm -f "$STATE/reached"
