@@ -80,7 +80,7 @@ make_hosts() {
 }
 
 allow() { # RESOURCE KIND
-	echo "<rsc_location id='$1.allowed-$2' rsc='$1' resource-discovery='never'><rule id='$1.rule' score='-INFINITY' boolean-op='and'>
+	echo "<rsc_location id='$1.allowed-$2' rsc='$1' resource-discovery='never'><rule id='$1.allowed-$2-rule' score='-INFINITY' boolean-op='and'>
 		$(printf "<expression id='$1.allows.%s' attribute='#uname' operation='ne' value='%s'/>" kvm-01{,} kvm-02{,})</rule></rsc_location>"
 }
 
