@@ -46,7 +46,7 @@ servers() { # [HOST]
 # Everything that a command could change.
 snapshot() {
 	xmllint --xpath '//configuration//*[@id]/@*' cib.xml | sort
-	grep -r '' kvm-0[123]/ || true
+	{ grep -r '' kvm-0[123]/ || true; } | sort --stable -t: -k1,1 # a rewritten file has another place in its directory
 }
 
 # Without --print, so that it would show if anything were changed.
