@@ -104,8 +104,9 @@ count_in_definition() { # ELEMENT
 	is_finished
 	sed -i 's|<serial>[^<]*</serial>||' /etc/relevo/shop.xml
 	rm -rf /run/interrupt-step
+	cp shared/shop-vdb.qcow2 shared/shop-later.qcow2
 	kill_at_next_step 'change shop vdb=- vcpus=2'
-	mv shared/shop-vdb.qcow2 shared/shop-later.qcow2
+	rm -f shared/shop-vdb.qcow2 # the other host may still have carried out that step
 	sed -i s/shop-vdb/shop-later/ /etc/relevo/shop.xml
 	relevo change shop vdb=- vcpus=2 --yes
 	[ -e shared/shop-later.qcow2 ]
