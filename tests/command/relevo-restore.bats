@@ -590,10 +590,16 @@ disk_xml() { # TARGET PATH [ELEMENTS]
 	echo '  4194304' >"$bin/size"
 	refused "the disk is not known to be empty" "$backup" --replace </dev/null
 	refused --yes "$backup" --replace hda=/dev/san/guest </dev/null
-	crm_simulate --xml-file "$cib" --simulate --node-up="$(uname -n)" --save-output "$cib" >/dev/null
-	refused "the disk is not known to be empty" "$backup" --replace </dev/null
-	printf '#!/bin/sh\ncase $* in "compare -q -U "*/dev/san/guest) exit 0 ;; esac\nexec /usr/bin/qemu-img "$@"\n' |
-		install /dev/stdin "$bin/qemu-img" # the volume is empty where the VM runs
+	cibadmin --create --scope nodes --xml-text '<node id="2" uname="far"/>'
+	cibadmin --create --scope constraints --xml-text '<rsc_location id="home" rsc="guest" node="far" score="100"/>'
+	crm_simulate --xml-file "$cib" --simulate --node-up="$(uname -n)" --node-up=far --save-output "$cib" >/dev/null
+	# shellcheck disable=SC2016 # the stand-ins expand their own variables
+	{
+		printf '#!/bin/sh\nwhile [ "$1" != -- ]; do shift; done; ON=$2 exec sh -c "$3"\n' | install /dev/stdin "$bin/ssh"
+		refused "the disk is not known to be empty" "$backup" --replace </dev/null
+		printf '#!/bin/sh\ncase $ON:$* in "far:compare -q -U "*/dev/san/guest) exit 0 ;; esac\nexec /usr/bin/qemu-img "$@"\n' |
+			install /dev/stdin "$bin/qemu-img" # the volume is empty where the VM runs
+	}
 	refused --yes "$backup" --replace </dev/null
 	echo '  512' >"$bin/size"
 	refused "it has 512 bytes" "$backup" --replace hda=/dev/san/guest </dev/null

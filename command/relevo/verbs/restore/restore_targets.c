@@ -215,15 +215,17 @@ static const struct storage_user *find_unknown_guest(const struct storage_users 
 }
 
 /*
- * A shared volume can be read only where its VM runs. That answer only permits the stop, after
- * which this host reads the volume itself.
+ * The disk of a running VM may be locked, or have no readable device here. The answer of the VM's
+ * host only permits the stop, after which this host reads the disk itself.
  */
 static bool is_empty(const struct restore *restore, const struct vm_reference *disk)
 {
 	auto_free char *reply = NULL;
 
-	if (!restore->must_stop || !restore->active_node || access(disk->path, F_OK) == 0)
-		return backup_disk_is_empty(disk->path, disk->format);
+	if (backup_disk_is_empty(disk->path, disk->format))
+		return true;
+	if (!restore->must_stop || !restore->active_node)
+		return false;
 	reply = host_run(session_self(), restore->active_node,
 		shell_command("qemu-img compare -q -U -f raw -F %s /dev/null %s", disk->format,
 			disk->path),
