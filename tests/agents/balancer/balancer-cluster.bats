@@ -299,7 +299,7 @@ bring_back() { # NODE
 }
 
 # The new node has it already, or is only about to.
-@test "the new node dies in the middle of a move: the old one serves, and who stayed there does not notice" {
+@test "the new node dies in the middle of a move: the old one serves, and who stayed there keeps the connection" {
 	local patience=15 # TCP retransmits after 3, 6.2 and 12.6 s, and the fencing takes 3 to 4 s
 	for moment in migrate_from monitor; do
 		interpose b "[ \$1 != $moment ] || { touch /run/lab/reached; exec sleep 600; }"
