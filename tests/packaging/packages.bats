@@ -172,7 +172,7 @@ note_services() {
 	dpkg --purge "${PACKAGES[@]}"
 	rm /etc/libvirt/hooks/libxl.d/relevo
 	rmdir /etc/libvirt/hooks/{qemu,libxl}.d
-	rmdir --ignore-fail-on-non-empty /etc/libvirt/hooks /etc/libvirt
+	rmdir --ignore-fail-on-non-empty /etc/libvirt/hooks
 	rm -r /run/systemd
 	[ ! -e /run/relevo ]
 	[ ! -e /run/relevo-metrics ]
