@@ -149,6 +149,10 @@ note_services() {
 }
 
 @test "install, upgrade, remove and purge leave nothing behind" {
+	if [ -e $AGENTS/vip ]; then # the files of make install, unless an earlier test has replaced them
+		dpkg -i $(packages "$MADE/one")
+		dpkg --purge "${PACKAGES[@]}"
+	fi
 	note_services
 	before=$(files)
 	for deb in $(packages "$MADE/one"); do
