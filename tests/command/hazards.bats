@@ -405,6 +405,52 @@ vmdk_vm() {
 	END
 }
 
+@test "nothing is deleted or overwritten while a missing mount hides another VM's image or definition" {
+	local nas="$WORK/nas 1" hidden words
+	mkdir "$nas"
+	ln -s "$nas" nas-link
+	for hidden in image domain definition; do
+		make_hosts
+		on_files
+		case $hidden in
+		image) other_vm "$(drive "$nas/db.qcow2" vda qcow2)" ;;
+		domain) domain db "$(drive "$WORK/nas-link/vms/db.qcow2" vda qcow2)" >kvm-02/libvirt/qemu/db.xml ;;
+		definition)
+			other_vm ''
+			rm kvm-02/relevo/db.xml
+			sed -i "s|/etc/relevo/db.xml|$WORK/nas-link/db.xml|" cib.xml
+			;;
+		esac
+		printf '%s\n' '/dev/sda1 / ext4 defaults 0 1' "nas:/vms ${nas/ /\\040}/ nfs nofail 0 0" >/etc/fstab
+		for words in 'remove web' 'change web vdb=-' 'restore backup --replace --stopped'; do
+			# shellcheck disable=SC2086 # the words of a command
+			run -2 relevo $words --yes </dev/null
+			has "$output" "'$nas' of /etc/fstab, which is neither mounted"
+		done
+		grep -q today "$DISK"
+		mount -t tmpfs nas "$nas"
+		run -0 relevo remove web --print
+		umount -l "$nas"
+		sed -i s/nofail/noauto/ /etc/fstab
+		run -0 relevo remove web --print
+	done
+	: >/etc/fstab
+}
+
+@test "a missing mount is no obstacle if it hides a raw disk, but a failed automount is one for an image" {
+	mkdir nas
+	echo "nas:/vms $WORK/nas nfs defaults 0 0" >/etc/fstab
+	make_hosts
+	on_files
+	other_vm "$(drive "$WORK/nas/db.raw" vda)"
+	run -0 relevo remove web --print
+	: >/etc/fstab
+	domain db "$(drive "$WORK/nas/db.qcow2" vda qcow2)" "<uuid>$OTHER_UUID</uuid>" >kvm-02/relevo/db.xml
+	run -0 relevo remove web --print
+	sed -i 's|case $\* in|& *db.qcow2) echo "stat: cannot statx: No such device" >\&2; exit 1 ;;|' bin/stat
+	refused 'No such device' remove web
+}
+
 @test "on a terminal, restore asks once whether to go on although another VM's image is unreadable" {
 	local restore='relevo restore backup --replace --stopped'
 	make_hosts

@@ -171,8 +171,7 @@ relevo_libvirt_hook() (
 # A different file of that name is kept outside of the directory in which libvirtd would run it.
 relevo_enable_shared_volumes() (
 	hook=$(relevo_libvirt_hook) kept=/etc/libvirt/hooks/relevo.replaced reloaded=/run/relevo/libvirt-hook
-	command=$(command -v relevo) || relevo_fail 'relevo is not installed'
-	helper=$(realpath -m "${command%/*}/../libexec/relevo/shared-volumes")
+	helper=$(relevo_name_helper shared-volumes) || relevo_fail 'relevo is not installed'
 	[ -x "$helper" ] || relevo_fail 'its relevo is too old for shared volume groups (upgrade it)'
 	text="#!/bin/sh
 # Written by relevo: activates the shared volumes of a VM that migrates to this host.
@@ -301,6 +300,20 @@ relevo_volume_layers() (
 		printf "!the volume '%s' is in the inactive pool '%s' (virsh pool-start starts it)\n" "$3" "$2"
 )
 
+# PATH: prints why a file that is not found may yet exist. It fails if the file system is there, and lacks the file.
+relevo_explain_absence() (
+	reason=$(LC_ALL=C stat -L -c '' -- "$1" 2>&1) && exit 1
+	case $reason in
+	*'Stale file handle' | *'Input/output error' | *'No such device' | *'is not connected' | *'Host is down')
+		printf '%s\n' "$reason"
+		exit
+		;;
+	esac
+	answer=$(printf '%s\n' "$1" | "$(relevo_name_helper mounts)" 2>/dev/null) || exit
+	case $answer in 'ok /'*) ;; *) exit 1 ;; esac
+	printf "'%s' belongs to '%s' of /etc/fstab, which is neither mounted nor marked noauto\n" "$1" "${answer#ok }"
+)
+
 # FORMAT PATH: prints the path, and those of its backing files and data files. qemu-img's own
 # --backing-chain prints nothing if one layer cannot be opened, such as a DRBD device on a Secondary.
 # For a file that cannot be read, a line with "!" and the reason follows. Other file names, such as
@@ -311,7 +324,7 @@ relevo_image_layers() (
 		printf '%s\n' "$path"
 		[ "$format" != raw ] || break
 		if [ ! -f "$path" ] && [ ! -b "$path" ]; then
-			LC_ALL=C stat -L -c '' -- "$path" 2>&1 | sed -En 's/.*(Stale file handle|Input.output error)$/!&/p'
+			! reason=$(relevo_explain_absence "$path") || printf '!%s\n' "$reason"
 			break
 		fi
 		if ! info=$(LC_ALL=C timeout 20 qemu-img info -U "$path" 2>&1); then

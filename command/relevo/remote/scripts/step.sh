@@ -11,6 +11,12 @@ relevo_fail() (
 	exit 1
 )
 
+# NAME: prints the path of one of this host's helpers, which an older release may lack.
+relevo_name_helper() (
+	command=$(command -v relevo) || exit
+	realpath -m "${command%/*}/../libexec/relevo/$1"
+)
+
 # NAME [DETAIL]: begins a part of a reply. See reply_part().
 relevo_part() {
 	printf '\1%s\n' "$*"
