@@ -409,12 +409,14 @@ vmdk_vm() {
 	local nas="$WORK/nas 1" hidden words
 	mkdir "$nas"
 	ln -s "$nas" nas-link
-	for hidden in image domain definition; do
+	for hidden in image domain definition link xl; do
 		make_hosts
 		on_files
 		case $hidden in
 		image) other_vm "$(drive "$nas/db.qcow2" vda qcow2)" ;;
 		domain) domain db "$(drive "$WORK/nas-link/vms/db.qcow2" vda qcow2)" >kvm-02/libvirt/qemu/db.xml ;;
+		link) ln -s "$nas/db.xml" kvm-02/libvirt/qemu/db.xml ;;
+		xl) ln -s "$nas/db.cfg" kvm-02/xen/db.cfg ;;
 		definition)
 			other_vm ''
 			rm kvm-02/relevo/db.xml
@@ -425,7 +427,7 @@ vmdk_vm() {
 		for words in 'remove web' 'change web vdb=-' 'restore backup --replace --stopped'; do
 			# shellcheck disable=SC2086 # the words of a command
 			run -2 relevo $words --yes </dev/null
-			has "$output" "'$nas' of /etc/fstab, which is neither mounted"
+			has "$output" "'$nas' of /etc/fstab is not mounted"
 		done
 		grep -q today "$DISK"
 		mount -t tmpfs nas "$nas"

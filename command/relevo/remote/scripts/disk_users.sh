@@ -4,10 +4,12 @@
 
 # FILE...: these definitions, and those of all VMs that libvirt or xl knows.
 relevo_definition_facts() (
+	examined=
 	for file; do
-		[ -e "$file" ] || ! reason=$(relevo_explain_absence "$file") || relevo_part failure "$reason"
+		[ -e "$file" ] || [ "${file%/*}" = "$examined" ] || { relevo_report_hidden "$file" && examined=${file%/*}; }
 	done
 	for file in "$@" /etc/libvirt/qemu/*.xml /etc/libvirt/libxl/*.xml /etc/libvirt/lxc/*.xml; do
+		[ ! -L "$file" ] || relevo_report_hidden "$file"
 		relevo_part other "$file"
 		[ ! -e "$file" ] || cat "$file" 2>/dev/null || relevo_part failure "'$file' cannot be read"
 	done

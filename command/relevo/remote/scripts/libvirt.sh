@@ -171,8 +171,8 @@ relevo_libvirt_hook() (
 # A different file of that name is kept outside of the directory in which libvirtd would run it.
 relevo_enable_shared_volumes() (
 	hook=$(relevo_libvirt_hook) kept=/etc/libvirt/hooks/relevo.replaced reloaded=/run/relevo/libvirt-hook
-	helper=$(relevo_name_helper shared-volumes) || relevo_fail 'relevo is not installed'
-	[ -x "$helper" ] || relevo_fail 'its relevo is too old for shared volume groups (upgrade it)'
+	helper=$(relevo_find_helper shared-volumes) ||
+		relevo_fail 'its relevo is missing, or too old for shared volume groups (install or upgrade it)'
 	text="#!/bin/sh
 # Written by relevo: activates the shared volumes of a VM that migrates to this host.
 [ \"\$2 \$3\" = 'migrate begin' ] && [ -e '$helper' ] || exit 0
@@ -300,18 +300,22 @@ relevo_volume_layers() (
 		printf "!the volume '%s' is in the inactive pool '%s' (virsh pool-start starts it)\n" "$3" "$2"
 )
 
-# PATH: prints why a file that is not found may yet exist. It fails if the file system is there, and lacks the file.
+# PATH: prints why a file that is not found may yet exist, or fails if its file system works. A directory that is
+# closed to root, as on a root_squash export, is no fault.
 relevo_explain_absence() (
 	reason=$(LC_ALL=C stat -L -c '' -- "$1" 2>&1) && exit 1
-	case $reason in
-	*'Stale file handle' | *'Input/output error' | *'No such device' | *'is not connected' | *'Host is down')
-		printf '%s\n' "$reason"
-		exit
-		;;
+	case ${reason##*: } in
+	'No such file'* | 'Not a directory' | 'Permission denied' | 'File name too long' | 'Too many levels'*) ;;
+	*) printf '%s\n' "$reason" && exit ;;
 	esac
-	answer=$(printf '%s\n' "$1" | "$(relevo_name_helper mounts)" 2>/dev/null) || exit
+	helper=$(relevo_find_helper mounts) && answer=$(printf '%s\n' "$1" | "$helper") || exit
 	case $answer in 'ok /'*) ;; *) exit 1 ;; esac
-	printf "'%s' belongs to '%s' of /etc/fstab, which is neither mounted nor marked noauto\n" "$1" "${answer#ok }"
+	printf "'%s' is hidden, because '%s' of /etc/fstab is not mounted\n" "$1" "${answer#ok }"
+)
+
+# FILE: reports a definition that is not found but may exist.
+relevo_report_hidden() (
+	[ -e "$1" ] || ! reason=$(relevo_explain_absence "$1") || relevo_part failure "$reason"
 )
 
 # FORMAT PATH: prints the path, and those of its backing files and data files. qemu-img's own

@@ -11,10 +11,14 @@ relevo_fail() (
 	exit 1
 )
 
-# NAME: prints the path of one of this host's helpers, which an older release may lack.
-relevo_name_helper() (
-	command=$(command -v relevo) || exit
-	realpath -m "${command%/*}/../libexec/relevo/$1"
+# NAME: prints the path of one of this host's helpers. It fails if the host's release is too old for it.
+relevo_find_helper() (
+	command=$(command -v relevo) || command=/usr/sbin/relevo
+	for directory in libexec lib; do
+		helper=$(realpath -m "${command%/*}/../$directory/relevo/$1")
+		[ ! -x "$helper" ] || { printf '%s\n' "$helper" && exit; }
+	done
+	exit 1
 )
 
 # NAME [DETAIL]: begins a part of a reply. See reply_part().
