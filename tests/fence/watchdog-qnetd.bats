@@ -20,6 +20,11 @@ votes_are() { # NODE OWN EXPECTED
 		grep -qE "^ +0 +[01] +Qdevice( \(votes $(($2 == 1))\))?\$" "$STATE/votes" && grep -q '^Quorate: *Yes' "$STATE/votes"
 }
 
+# The start or the monitor of a fence device fails while its BMC is away, and status lists that for ten minutes.
+clear_bmc_failure() { # NODE
+	on $B crm_resource --cleanup --resource "fence-$1" </dev/null
+}
+
 @test "without the option join warns, and status and doctor say that site failover is manual" {
 	grep "^warning: .*failover is manual (relevo join $B --watchdog" "$STATE/joined"
 	run ! on $A systemctl is-enabled sbd
@@ -126,6 +131,7 @@ votes_are() { # NODE OWN EXPECTED
 	until_true 5 votes_are $B 1 3
 	run ! on $B test -e /var/lib/corosync/relevo-last-node
 	lab heal $C
+	clear_bmc_failure $A
 	go_home
 	has_ended $A 1
 	has_ended $B 1
@@ -146,6 +152,8 @@ votes_are() { # NODE OWN EXPECTED
 	has_ended $A 2
 	restore_bmc $A
 	lab heal $A
+	until_true 90 votes_are $B 1 3
+	clear_bmc_failure $A
 	go_home
 }
 

@@ -84,6 +84,7 @@ teardown() {
 	touch "$STATE/failed"
 	echo "${output-}"
 	cat "$STATE/ends"
+	[ ! -e "$STATE/status" ] || cat "$STATE/status"
 	for node in $NODES; do
 		echo "== $node"
 		grep -aE 'sbd|quorumd|fenced|QUORUM' "$STATE/log/$node/messages" | tail -n 12 | cut -c1-200
