@@ -277,6 +277,8 @@ int main(int argc, char **argv)
 	const struct subcommand *subcommand;
 
 	standard_streams_reserve();
+	/* A line that is written in pieces can be split by other output, as it is through ssh. */
+	setvbuf(stderr, NULL, _IOLBF, 0);
 	extend_path();
 	if (argc < 2) {
 		print_help(stderr);

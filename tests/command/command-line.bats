@@ -137,3 +137,14 @@ sys.exit(subprocess.call(sys.argv[1:], stdout=writer, stderr=writer))' "$@"
 	script -qec 'relevo shutdown' /dev/null <<<shutdown
 	ended "a b c" ""
 }
+
+# ssh relays the two streams separately, and would otherwise put a line of one into a line of the other.
+@test "a message is written to standard error in one piece" {
+	run -0 python3 - <<-'END'
+		import socket, subprocess
+		ours, theirs = socket.socketpair(type=socket.SOCK_SEQPACKET)
+		subprocess.run(["relevo", "nothing"], stderr=theirs)
+		print(ours.recv(4096).decode())
+	END
+	[[ $output == "relevo: 'nothing' is not a subcommand ("*")" ]] || fail "$output"
+}

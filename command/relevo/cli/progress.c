@@ -30,6 +30,7 @@ void progress_report(struct progress *progress, int percent)
 		fprintf(stderr, ", about %lld min left", (left_ms + 30000) / 60000);
 	if (!terminal || percent == 100)
 		fputc('\n', stderr);
+	fflush(stderr);
 }
 
 /* qemu-img separates its progress reports by carriage returns. Only the last report counts. */
