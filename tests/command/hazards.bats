@@ -409,13 +409,14 @@ vmdk_vm() {
 	local nas="$WORK/nas 1" hidden words
 	mkdir "$nas"
 	ln -s "$nas" nas-link
-	for hidden in image domain definition link xl; do
+	for hidden in image domain definition link directory xl; do
 		make_hosts
 		on_files
 		case $hidden in
 		image) other_vm "$(drive "$nas/db.qcow2" vda qcow2)" ;;
 		domain) domain db "$(drive "$WORK/nas-link/vms/db.qcow2" vda qcow2)" >kvm-02/libvirt/qemu/db.xml ;;
 		link) ln -s "$nas/db.xml" kvm-02/libvirt/qemu/db.xml ;;
+		directory) ln -s "$nas/libxl" kvm-02/libvirt/libxl ;;
 		xl) ln -s "$nas/db.cfg" kvm-02/xen/db.cfg ;;
 		definition)
 			other_vm ''
@@ -439,12 +440,13 @@ vmdk_vm() {
 	: >/etc/fstab
 }
 
-@test "a missing mount is no obstacle if it hides a raw disk, but a failed automount is one for an image" {
+@test "a missing mount is no obstacle if it hides a raw disk or a CD, but a failed automount is one for an image" {
 	mkdir nas
 	echo "nas:/vms $WORK/nas nfs defaults 0 0" >/etc/fstab
 	make_hosts
 	on_files
 	other_vm "$(drive "$WORK/nas/db.raw" vda)"
+	ln -s "$WORK/nas/install.iso" kvm-02/xen
 	run -0 relevo remove web --print
 	: >/etc/fstab
 	domain db "$(drive "$WORK/nas/db.qcow2" vda qcow2)" "<uuid>$OTHER_UUID</uuid>" >kvm-02/relevo/db.xml

@@ -313,11 +313,6 @@ relevo_explain_absence() (
 	printf "'%s' is hidden, because '%s' of /etc/fstab is not mounted\n" "$1" "${answer#ok }"
 )
 
-# FILE: reports a definition that is not found but may exist.
-relevo_report_hidden() (
-	[ -e "$1" ] || ! reason=$(relevo_explain_absence "$1") || relevo_part failure "$reason"
-)
-
 # FORMAT PATH: prints the path, and those of its backing files and data files. qemu-img's own
 # --backing-chain prints nothing if one layer cannot be opened, such as a DRBD device on a Secondary.
 # For a file that cannot be read, a line with "!" and the reason follows. Other file names, such as

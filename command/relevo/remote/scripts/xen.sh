@@ -122,7 +122,6 @@ relevo_xl_definitions() (
 	set -- /etc/xen/* /etc/xen/*/* /etc/xen/*/*/*
 	case $auto in /etc/xen/*) ;; *) set -- "$@" "$auto"/* ;; esac
 	for file; do
-		[ ! -L "$file" ] || relevo_report_hidden "$file"
 		[ -f "$file" ] || continue
 		case $file in
 		/etc/xen/scripts/*) continue ;;
