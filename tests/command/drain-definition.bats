@@ -27,7 +27,8 @@ setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	mkdir -p bin b /etc/relevo
 	export WORK=$PWD PATH=$PWD/bin:$PATH
-	for tool in cibadmin crm_attribute crm_mon crm_simulate crm_resource; do
+	stand_in cibadmin "$(cibadmin_on_file)"
+	for tool in crm_attribute crm_mon crm_simulate crm_resource; do
 		stand_in $tool "CIB_file=\${CIB_file:-$PWD/cib.xml} exec /usr/sbin/$tool \"\$@\""
 	done
 	stand_in crm_node "case \$1 in --quorum | -q) echo 1 ;; *) uname -n ;; esac"
@@ -307,7 +308,7 @@ for one in json.load(sys.stdin)["findings"]:
 	until_true 30 grep -q relevo-drill-home cib.xml
 	rm /etc/relevo/web.xml
 	kill -INT $drill
-	until_true 30 eval 'grep -q cli-ban-web-on-a cib.xml && grep -q "</cib>" cib.xml && ! grep -q relevo-drill cib.xml'
+	until_true 30 eval 'grep -q cli-ban-web-on-a cib.xml && ! grep -q relevo-drill cib.xml'
 	settle
 	wait $drill || [ $? = 1 ]
 	[ "$(crm_resource --quiet --locate --resource web)" = b ]

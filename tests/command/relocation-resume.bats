@@ -39,7 +39,7 @@ install_cluster() {
 	END
 	stand_in cibadmin <<-END
 		cd $PWD
-		CIB_file=cib.xml /usr/sbin/cibadmin "\$@" || exit
+		$(cibadmin_on_file)
 		case \$1 in --modify | --delete-all) ;; *) exit 0 ;; esac
 		echo >>changes
 		if [ -e slow ]; then : >slow; elif [ ! -e paused ]; then settle; fi
@@ -386,7 +386,7 @@ survives_each_kill() { # LEAST-CHANGES MOVES WORD...
 	relevo drain a --end "${OPTIONS[@]}" --limit=20s >said 2>&1 3>&- &
 	local failback=$!
 	# The removal of the drain is the command's last write before it waits.
-	until_true 30 eval 'grep -q "</cib>" cib.xml && ! grep -q relevo-drain- cib.xml'
+	until_true 30 eval '! grep -q relevo-drain- cib.xml'
 	crm_resource --resource db --meta --set-parameter target-role --parameter-value Stopped
 	settle
 	wait $failback || fail "$(<said)"

@@ -23,6 +23,17 @@ is_throw_away() {
 	[ "$(uname -n)" = once ]
 }
 
+# The text of a stand-in that runs cibadmin on ./cib.xml, and goes on if that succeeds. cibadmin empties its file
+# before it writes, so it gets a copy: a test that waits for a change must never see a part of the file.
+cibadmin_on_file() {
+	cat <<-END
+		case \$1 in --query) CIB_file=\${CIB_file:-$PWD/cib.xml} exec /usr/sbin/cibadmin "\$@" ;; esac
+		[ -z "\$CIB_file" ] || exec /usr/sbin/cibadmin "\$@"
+		copy=$PWD/cib.\$\$
+		cp $PWD/cib.xml \$copy && CIB_file=\$copy /usr/sbin/cibadmin "\$@" && mv \$copy $PWD/cib.xml || exit
+	END
+}
+
 # Fails a test with words.
 fail() {
 	echo "$*" >&2

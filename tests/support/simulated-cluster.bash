@@ -21,7 +21,7 @@ setup() {
 		stand_in $tool "CIB_file=$PWD/cib.xml exec /usr/sbin/$tool \"\$@\""
 	done
 	stand_in settle "cd $PWD && /usr/sbin/crm_simulate -x cib.xml -S -O next.xml \"\$@\" >/dev/null && mv next.xml cib.xml"
-	stand_in cibadmin "CIB_file=$PWD/cib.xml /usr/sbin/cibadmin \"\$@\" || exit
+	stand_in cibadmin "$(cibadmin_on_file)
 		case \$1 in --modify | --delete-all) settle ;; esac"
 	stand_in crm_node "case \$1 in --quorum | -q) echo 1 ;; *) uname -n ;; esac"
 	stand_in stonith_admin :
