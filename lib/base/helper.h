@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * A helper is a program in libexec/relevo that is linked to one heavy library, so that an agent is
- * not. It reads one request (a line for each field) from standard input, writes one answer line,
+ * A helper is a program in libexec/relevo. Most are linked to one heavy library, so that an agent
+ * is not. It reads one request (a line for each field) from standard input, writes one answer line,
  * "ok TEXT" or "error ERRNO TEXT", and ends.
  */
 #ifndef RELEVO_HELPER_H

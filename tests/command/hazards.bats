@@ -440,6 +440,34 @@ vmdk_vm() {
 	: >/etc/fstab
 }
 
+@test "nothing is deleted while a directory of definitions is itself a missing mount" {
+	local directory
+	make_hosts
+	on_files
+	for directory in libvirt/qemu libvirt/lxc xen/auto xen/vms xen/vms/old; do
+		mkdir -p /etc/$directory kvm-02/$directory
+		: >/etc/fstab
+		run -0 relevo remove web --print
+		echo "nas:/definitions /etc/$directory nfs defaults 0 0" >/etc/fstab
+		refused "'/etc/$directory' of /etc/fstab is not mounted" remove web
+	done
+	: >/etc/fstab
+}
+
+@test "an image that is not found counts as unreadable if the search for missing mounts fails" {
+	make_hosts
+	on_files
+	other_vm "$(drive "$WORK/db.qcow2" vda qcow2)"
+	run -0 relevo remove web --print
+	stand_in failing 'case $(cat) in *db.qcow2) exit 1 ;; esac; echo ok'
+	mount --bind bin/failing /usr/libexec/relevo/mounts
+	run relevo remove web --yes </dev/null
+	umount -l /usr/libexec/relevo/mounts
+	[ "$status" = 2 ] || fail "$status: $output"
+	has "$output" "db.qcow2' may be hidden"
+	grep -q today "$DISK"
+}
+
 @test "a missing mount is no obstacle if it hides a raw disk or a CD, but a failed automount is one for an image" {
 	mkdir nas
 	echo "nas:/vms $WORK/nas nfs defaults 0 0" >/etc/fstab

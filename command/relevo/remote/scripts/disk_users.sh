@@ -2,21 +2,15 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # Who uses the files and devices of a host. See guest/storage_users.h.
 
-# FILE: reports a definition that is not found but may exist.
+# FILE: reports a definition that is not found but may exist. A pattern without a match stands for its directory.
 relevo_report_hidden() (
 	[ -e "$1" ] || ! reason=$(relevo_explain_absence "$1") || relevo_part failure "$reason"
 )
 
 # FILE...: these definitions, and those of all VMs that libvirt or xl knows.
 relevo_definition_facts() (
-	for file; do
-		relevo_report_hidden "$file"
-	done
-	for link in /etc/libvirt /etc/libvirt/qemu /etc/libvirt/libxl /etc/libvirt/qemu/*.xml /etc/libvirt/libxl/*.xml \
-		/etc/xen /etc/xen/auto /etc/xen/auto/* /etc/xen/*.cfg /etc/xen/*/*.cfg; do
-		[ ! -L "$link" ] || relevo_report_hidden "$link"
-	done
 	for file in "$@" /etc/libvirt/qemu/*.xml /etc/libvirt/libxl/*.xml /etc/libvirt/lxc/*.xml; do
+		relevo_report_hidden "$file"
 		relevo_part other "$file"
 		[ ! -e "$file" ] || cat "$file" 2>/dev/null || relevo_part failure "'$file' cannot be read"
 	done

@@ -308,7 +308,11 @@ relevo_explain_absence() (
 	'No such file'* | 'Not a directory' | 'Permission denied' | 'File name too long' | 'Too many levels'*) ;;
 	*) printf '%s\n' "$reason" && exit ;;
 	esac
-	helper=$(relevo_find_helper mounts) && answer=$(printf '%s\n' "$1" | "$helper") || exit
+	helper=$(relevo_find_helper mounts) || exit
+	if ! answer=$(printf '%s\n' "$1" | "$helper" 2>/dev/null); then
+		printf "'%s' may be hidden by a missing mount, and '%s' fails\n" "$1" "$helper"
+		exit
+	fi
 	case $answer in 'ok /'*) ;; *) exit 1 ;; esac
 	printf "'%s' is hidden, because '%s' of /etc/fstab is not mounted\n" "$1" "${answer#ok }"
 )

@@ -117,8 +117,12 @@ relevo_xl_running_disks() (
 
 # The host's xl files, and in the same syntax the disks that its VMs have now.
 relevo_xl_definitions() (
-	[ -d /etc/xen ] || exit 0
+	[ -d /etc/xen ] || { relevo_report_hidden '/etc/xen/*.cfg' && exit; }
 	auto=$(relevo_xl_directory XENDOMAINS_AUTO /etc/xen/auto)
+	for file in "$auto"/*; do relevo_report_hidden "$file"; done
+	for directory in /etc/xen/ /etc/xen/*/ /etc/xen/*/*/; do
+		for file in "$directory"*.cfg; do relevo_report_hidden "$file"; done
+	done
 	set -- /etc/xen/* /etc/xen/*/* /etc/xen/*/*/*
 	case $auto in /etc/xen/*) ;; *) set -- "$@" "$auto"/* ;; esac
 	for file; do
