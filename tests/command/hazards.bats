@@ -409,7 +409,7 @@ vmdk_vm() {
 	local nas="$WORK/nas 1" hidden words
 	mkdir "$nas"
 	ln -s "$nas" nas-link
-	for hidden in image domain definition link directory xl; do
+	for hidden in image domain definition link directory xl xl-directory xl-mount; do
 		make_hosts
 		on_files
 		case $hidden in
@@ -418,6 +418,8 @@ vmdk_vm() {
 		link) ln -s "$nas/db.xml" kvm-02/libvirt/qemu/db.xml ;;
 		directory) ln -s "$nas/libxl" kvm-02/libvirt/libxl ;;
 		xl) ln -s "$nas/db.cfg" kvm-02/xen/db.cfg ;;
+		xl-directory) ln -s "$nas/vms" kvm-02/xen/vms ;;
+		xl-mount) ln -s "$nas" kvm-02/xen/vms ;;
 		definition)
 			other_vm ''
 			rm kvm-02/relevo/db.xml
@@ -440,16 +442,18 @@ vmdk_vm() {
 	: >/etc/fstab
 }
 
-@test "nothing is deleted while a directory of definitions is itself a missing mount" {
+@test "nothing is deleted while a directory of definitions is itself a missing mount, even with old files in it" {
 	local directory
 	make_hosts
 	on_files
-	for directory in libvirt/qemu libvirt/lxc xen/auto xen/vms xen/vms/old; do
-		mkdir -p /etc/$directory kvm-02/$directory
+	for directory in libvirt/qemu libvirt/lxc libvirt/storage xen/auto xen/vms xen/vms/old; do
+		mkdir -p /etc/$directory
+		touch /etc/$directory/old.{xml,cfg}
 		: >/etc/fstab
 		run -0 relevo remove web --print
 		echo "nas:/definitions /etc/$directory nfs defaults 0 0" >/etc/fstab
 		refused "'/etc/$directory' of /etc/fstab is not mounted" remove web
+		rm /etc/$directory/old.*
 	done
 	: >/etc/fstab
 }

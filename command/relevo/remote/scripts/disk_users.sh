@@ -2,13 +2,21 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # Who uses the files and devices of a host. See guest/storage_users.h.
 
-# FILE: reports a definition that is not found but may exist. A pattern without a match stands for its directory.
+# FILE: reports a definition that is not found but may exist.
 relevo_report_hidden() (
 	[ -e "$1" ] || ! reason=$(relevo_explain_absence "$1") || relevo_part failure "$reason"
 )
 
+# DIRECTORY...: reports each that is not mounted, even if old files lie under the mount point.
+relevo_report_hidden_files() (
+	for directory; do
+		relevo_report_hidden "$directory/*"
+	done
+)
+
 # FILE...: these definitions, and those of all VMs that libvirt or xl knows.
 relevo_definition_facts() (
+	relevo_report_hidden_files /etc/libvirt/qemu /etc/libvirt/libxl /etc/libvirt/lxc /etc/libvirt/storage
 	for file in "$@" /etc/libvirt/qemu/*.xml /etc/libvirt/libxl/*.xml /etc/libvirt/lxc/*.xml; do
 		relevo_report_hidden "$file"
 		relevo_part other "$file"
