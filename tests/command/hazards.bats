@@ -409,7 +409,7 @@ vmdk_vm() {
 	local nas="$WORK/nas 1" hidden words
 	mkdir "$nas"
 	ln -s "$nas" nas-link
-	for hidden in image domain definition link directory xl xl-directory xl-mount; do
+	for hidden in image domain definition link directory xl xl-directory xl-mount old-copy pool; do
 		make_hosts
 		on_files
 		case $hidden in
@@ -419,6 +419,8 @@ vmdk_vm() {
 		directory) ln -s "$nas/libxl" kvm-02/libvirt/libxl ;;
 		xl) ln -s "$nas/db.cfg" kvm-02/xen/db.cfg ;;
 		xl-directory) ln -s "$nas/vms" kvm-02/xen/vms ;;
+		old-copy) touch "$nas/old.cfg" && ln -s "$nas/old.cfg" kvm-02/xen/db.cfg ;;
+		pool) ln -s "$nas/pool.xml" kvm-02/libvirt/storage/pool.xml ;;
 		xl-mount) ln -s "$nas" kvm-02/xen/vms ;;
 		definition)
 			other_vm ''
@@ -446,7 +448,7 @@ vmdk_vm() {
 	local directory
 	make_hosts
 	on_files
-	for directory in libvirt/qemu libvirt/lxc libvirt/storage xen/auto xen/vms xen/vms/old; do
+	for directory in libvirt/qemu libvirt/lxc libvirt/storage xen/auto xen/gäste xen/vms/old; do
 		mkdir -p /etc/$directory
 		touch /etc/$directory/old.{xml,cfg}
 		: >/etc/fstab

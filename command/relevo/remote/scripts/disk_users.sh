@@ -2,23 +2,23 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # Who uses the files and devices of a host. See guest/storage_users.h.
 
-# FILE: reports a definition that is not found but may exist.
+# PATH...: reports if storage that is missing may hide definitions there. A path that exists is no proof, because
+# old files may lie under a mount point. A pattern without a match stands for its directory.
 relevo_report_hidden() (
-	[ -e "$1" ] || ! reason=$(relevo_explain_absence "$1") || relevo_part failure "$reason"
-)
-
-# DIRECTORY...: reports each that is not mounted, even if old files lie under the mount point.
-relevo_report_hidden_files() (
-	for directory; do
-		relevo_report_hidden "$directory/*"
+	for path; do
+		[ -e "$path" ] || [ "${path%.iso}" != "$path" ] || ! reason=$(relevo_find_path_error "$path") ||
+			relevo_part failure "$reason"
 	done
+	reason=$(printf '%s\n' "$@" | sed '/\.iso$/d' | relevo_find_missing_mount) || exit 0
+	relevo_part failure "definitions may be hidden, because $reason"
 )
 
 # FILE...: these definitions, and those of all VMs that libvirt or xl knows.
 relevo_definition_facts() (
-	relevo_report_hidden_files /etc/libvirt/qemu /etc/libvirt/libxl /etc/libvirt/lxc /etc/libvirt/storage
-	for file in "$@" /etc/libvirt/qemu/*.xml /etc/libvirt/libxl/*.xml /etc/libvirt/lxc/*.xml; do
-		relevo_report_hidden "$file"
+	set -- "$@" /etc/libvirt/qemu/*.xml /etc/libvirt/libxl/*.xml /etc/libvirt/lxc/*.xml
+	relevo_report_hidden "$@" /etc/libvirt/storage/*.xml /etc/xen/* /etc/xen/*/* /etc/xen/*/*/* \
+		"$(relevo_xl_directory XENDOMAINS_AUTO /etc/xen/auto)"/*
+	for file; do
 		relevo_part other "$file"
 		[ ! -e "$file" ] || cat "$file" 2>/dev/null || relevo_part failure "'$file' cannot be read"
 	done

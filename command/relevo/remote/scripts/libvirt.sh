@@ -300,21 +300,34 @@ relevo_volume_layers() (
 		printf "!the volume '%s' is in the inactive pool '%s' (virsh pool-start starts it)\n" "$3" "$2"
 )
 
-# PATH: prints why a file that is not found may yet exist, or fails if its file system works. A directory that is
-# closed to root, as on a root_squash export, is no fault.
-relevo_explain_absence() (
+# PATH: prints the error if its file system does not work, and otherwise fails. A directory that is closed to root,
+# as on a root_squash export, is no fault.
+relevo_find_path_error() (
 	reason=$(LC_ALL=C stat -L -c '' -- "$1" 2>&1) && exit 1
 	case ${reason##*: } in
-	'No such file'* | 'Not a directory' | 'Permission denied' | 'File name too long' | 'Too many levels'*) ;;
-	*) printf '%s\n' "$reason" && exit ;;
+	'No such file'* | 'Not a directory' | 'Permission denied' | 'File name too long' | 'Too many levels'*) exit 1 ;;
 	esac
+	printf '%s\n' "$reason"
+)
+
+# Reads paths, and prints why one of them may lie in a missing mount. Otherwise it fails, also in older releases,
+# which lack the helper.
+relevo_find_missing_mount() (
 	helper=$(relevo_find_helper mounts) || exit
-	if ! answer=$(printf '%s\n' "$1" | "$helper" 2>/dev/null); then
-		printf "'%s' may be hidden by a missing mount, and '%s' fails\n" "$1" "$helper"
-		exit
-	fi
-	case $answer in 'ok /'*) ;; *) exit 1 ;; esac
-	printf "'%s' is hidden, because '%s' of /etc/fstab is not mounted\n" "$1" "${answer#ok }"
+	answer=$(timeout 20 "$helper" 2>/dev/null) || answer=
+	case $answer in
+	'ok /'*) printf "'%s' of /etc/fstab is not mounted\n" "${answer#ok }" ;;
+	ok*) exit 1 ;;
+	*) printf "'%s' cannot check the mounts of /etc/fstab, of which one may hang\n" "$helper" ;;
+	esac
+)
+
+# PATH: prints why a file that is not found may yet exist, and otherwise fails.
+relevo_explain_absence() (
+	[ ! -e "$1" ] || exit
+	relevo_find_path_error "$1" && exit
+	reason=$(printf '%s\n' "$1" | relevo_find_missing_mount) || exit
+	printf "'%s' may be hidden, because %s\n" "$1" "$reason"
 )
 
 # FORMAT PATH: prints the path, and those of its backing files and data files. qemu-img's own

@@ -117,19 +117,11 @@ relevo_xl_running_disks() (
 
 # The host's xl files, and in the same syntax the disks that its VMs have now.
 relevo_xl_definitions() (
-	relevo_report_hidden_files /etc/xen
 	[ -d /etc/xen ] || exit 0
 	auto=$(relevo_xl_directory XENDOMAINS_AUTO /etc/xen/auto)
-	relevo_report_hidden_files "$auto"
-	findmnt --fstab --list --noheadings --output TARGET 2>/dev/null | while IFS= read -r directory; do
-		case $directory in /etc/xen/*) relevo_report_hidden_files "$directory" ;; esac
-	done
 	set -- /etc/xen/* /etc/xen/*/* /etc/xen/*/*/*
 	case $auto in /etc/xen/*) ;; *) set -- "$@" "$auto"/* ;; esac
 	for file; do
-		if [ -L "$file" ] && [ "${file%.iso}" = "$file" ]; then
-			if [ -d "$file" ]; then relevo_report_hidden_files "$file"; else relevo_report_hidden "$file"; fi
-		fi
 		[ -f "$file" ] || continue
 		case $file in
 		/etc/xen/scripts/*) continue ;;
