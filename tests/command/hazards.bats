@@ -474,6 +474,18 @@ vmdk_vm() {
 	grep -q today "$DISK"
 }
 
+@test "a third host still reports its VMs while the search for missing mounts hangs" {
+	make_hosts
+	on_files
+	domain db "$(drive "$DISK" vda)" >kvm-03/libvirt/qemu/db.xml
+	# kvm-03 is not a host of the VM, so its silence would only be a warning.
+	stand_in hanging '[ $(uname -n) != kvm-03 ] || exec sleep 60; cat >/dev/null; echo ok'
+	mount --bind bin/hanging /usr/libexec/relevo/mounts
+	run relevo remove web --print
+	umount -l /usr/libexec/relevo/mounts
+	[[ $status = 2 && $output == *"'db'"* ]] || fail "$status: $output"
+}
+
 @test "a missing mount is no obstacle if it hides a raw disk or a CD, but a failed automount is one for an image" {
 	mkdir nas
 	echo "nas:/vms $WORK/nas nfs defaults 0 0" >/etc/fstab
