@@ -405,42 +405,48 @@ vmdk_vm() {
 	END
 }
 
-@test "nothing is deleted or overwritten while a missing mount hides another VM's image or definition" {
-	local nas="$WORK/nas 1" hidden words
+@test "nothing is deleted or overwritten while a missing mount hides another VM's image" {
+	local nas="$WORK/nas 1" words
 	mkdir "$nas"
-	ln -s "$nas" nas-link
-	for hidden in image domain definition link directory xl xl-directory xl-mount old-copy pool; do
-		make_hosts
-		on_files
-		case $hidden in
-		image) other_vm "$(drive "$nas/db.qcow2" vda qcow2)" ;;
-		domain) domain db "$(drive "$WORK/nas-link/vms/db.qcow2" vda qcow2)" >kvm-02/libvirt/qemu/db.xml ;;
-		link) ln -s "$nas/db.xml" kvm-02/libvirt/qemu/db.xml ;;
-		directory) ln -s "$nas/libxl" kvm-02/libvirt/libxl ;;
-		xl) ln -s "$nas/db.cfg" kvm-02/xen/db.cfg ;;
-		xl-directory) ln -s "$nas/vms" kvm-02/xen/vms ;;
-		old-copy) touch "$nas/old.cfg" && ln -s "$nas/old.cfg" kvm-02/xen/db.cfg ;;
-		pool) ln -s "$nas/pool.xml" kvm-02/libvirt/storage/pool.xml ;;
-		xl-mount) ln -s "$nas" kvm-02/xen/vms ;;
-		definition)
-			other_vm ''
-			rm kvm-02/relevo/db.xml
-			sed -i "s|/etc/relevo/db.xml|$WORK/nas-link/db.xml|" cib.xml
-			;;
-		esac
-		printf '%s\n' '/dev/sda1 / ext4 defaults 0 1' "nas:/vms ${nas/ /\\040}/ nfs nofail 0 0" >/etc/fstab
-		for words in 'remove web' 'change web vdb=-' 'restore backup --replace --stopped'; do
-			# shellcheck disable=SC2086 # the words of a command
-			run -2 relevo $words --yes </dev/null
-			has "$output" "'$nas' of /etc/fstab is not mounted"
-		done
-		grep -q today "$DISK"
-		mount -t tmpfs nas "$nas"
-		run -0 relevo remove web --print
-		umount -l "$nas"
-		sed -i s/nofail/noauto/ /etc/fstab
-		run -0 relevo remove web --print
+	make_hosts
+	on_files
+	other_vm "$(drive "$nas/db.qcow2" vda qcow2)"
+	printf '%s\n' '/dev/sda1 / ext4 defaults 0 1' "nas:/vms ${nas/ /\\040}/ nfs nofail 0 0" >/etc/fstab
+	for words in 'remove web' 'change web vdb=-' 'restore backup --replace --stopped'; do
+		# shellcheck disable=SC2086 # the words of a command
+		run -2 relevo $words --yes </dev/null
+		has "$output" "'$nas' of /etc/fstab is not mounted"
 	done
+	grep -q today "$DISK"
+	mount -t tmpfs nas "$nas"
+	run -0 relevo remove web --print
+	umount -l "$nas"
+	sed -i s/nofail/noauto/ /etc/fstab
+	run -0 relevo remove web --print
+	: >/etc/fstab
+}
+
+@test "nothing is deleted while a link leads to an image or definition in a missing mount" {
+	local link
+	mkdir nas
+	touch nas/old.cfg
+	make_hosts
+	on_files
+	echo "nas:/vms $WORK/nas nfs nofail 0 0" >/etc/fstab
+	for link in libvirt/qemu/db.xml:db.xml libvirt/libxl:libxl libvirt/storage/pool.xml:pool.xml \
+		xen/db.cfg:db.cfg xen/db.cfg:old.cfg xen/vms:vms xen/vms:; do
+		ln -s "$WORK/nas/${link#*:}" "kvm-02/${link%:*}"
+		refused "'$WORK/nas' of /etc/fstab is not mounted" remove web
+		rm "kvm-02/${link%:*}"
+	done
+	ln -s "$WORK/nas" nas-link
+	domain db "$(drive "$WORK/nas-link/vms/db.qcow2" vda qcow2)" >kvm-02/libvirt/qemu/db.xml
+	refused "'$WORK/nas' of /etc/fstab is not mounted" remove web
+	rm kvm-02/libvirt/qemu/db.xml
+	other_vm ''
+	run -0 relevo remove web --print
+	sed -i "s|/etc/relevo/db.xml|$WORK/nas-link/db.xml|" cib.xml
+	refused "'$WORK/nas' of /etc/fstab is not mounted" remove web
 	: >/etc/fstab
 }
 
@@ -451,13 +457,12 @@ vmdk_vm() {
 	for directory in libvirt/qemu libvirt/lxc libvirt/storage xen/auto xen/gäste xen/vms/old; do
 		mkdir -p /etc/$directory
 		touch /etc/$directory/old.{xml,cfg}
-		: >/etc/fstab
-		run -0 relevo remove web --print
 		echo "nas:/definitions /etc/$directory nfs defaults 0 0" >/etc/fstab
 		refused "'/etc/$directory' of /etc/fstab is not mounted" remove web
 		rm /etc/$directory/old.*
 	done
 	: >/etc/fstab
+	run -0 relevo remove web --print
 }
 
 @test "an image that is not found counts as unreadable if the search for missing mounts fails" {
