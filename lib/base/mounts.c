@@ -34,18 +34,42 @@ static bool is_within(const char *path, const char *directory)
 	return is_same(path, directory) || file_is_below(path, directory);
 }
 
-bool mounts_has(const char *directory)
+enum mount_kind {
+	MOUNT_NONE,
+	MOUNT_LOCAL,
+	MOUNT_MAY_HANG, /* it waits for a server, a cluster or a daemon, or its type is unknown */
+};
+
+static enum mount_kind classify_type(const char *type)
+{
+	static const char *const local[] = { "ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs",
+		"tmpfs", "overlay" };
+
+	for (size_t i = 0; i < sizeof(local) / sizeof(*local); i++)
+		if (strcmp(type, local[i]) == 0)
+			return MOUNT_LOCAL;
+	return MOUNT_MAY_HANG;
+}
+
+/* The last line for a mount point is the mount that covers the others. */
+static enum mount_kind find_mount(const char *directory)
 {
 	FILE *table = setmntent("/proc/self/mounts", "re");
 	char line[ENTRY_MAX];
 	struct mntent entry;
-	bool is_found = false;
+	enum mount_kind kind = MOUNT_NONE;
 
-	while (table && !is_found && getmntent_r(table, &entry, line, sizeof(line)))
-		is_found = is_same(entry.mnt_dir, directory);
+	while (table && getmntent_r(table, &entry, line, sizeof(line)))
+		if (is_same(entry.mnt_dir, directory))
+			kind = classify_type(entry.mnt_type);
 	if (table)
 		endmntent(table);
-	return is_found;
+	return kind;
+}
+
+bool mounts_has(const char *directory)
+{
+	return find_mount(directory) != MOUNT_NONE;
 }
 
 /* Resolves the longest part of an absolute path that exists. A link into a missing mount dangles.
@@ -73,6 +97,46 @@ static void resolve_existing(const char *path, char ret[PATH_MAX])
 	}
 }
 
+/*
+ * As realpath(), but it gives up before a mount that may hang, unless that has the resolved path
+ * `real`, which the caller has touched already.
+ */
+static bool resolve_beside(const char *directory, const char *real, char ret[PATH_MAX])
+{
+	char rest[PATH_MAX], target[PATH_MAX];
+	const char *name = rest;
+	int links = 0;
+
+	snprintf(rest, sizeof(rest), "%s", directory);
+	*ret = '\0';
+	while (*(name += strspn(name, "/"))) {
+		size_t parent = strlen(ret), length = strcspn(name, "/");
+		ssize_t size;
+
+		if (parent + 1 + length >= PATH_MAX)
+			return false;
+		snprintf(ret + parent, PATH_MAX - parent, "/%.*s", (int)length, name);
+		name += length;
+		if (strcmp(ret + parent, "/.") == 0 || strcmp(ret + parent, "/..") == 0) {
+			ret[parent] = '\0';
+			if (length == 2 && parent)
+				*strrchr(ret, '/') = '\0';
+			continue;
+		}
+		if (!is_within(real, ret) && find_mount(ret) == MOUNT_MAY_HANG)
+			return false;
+		size = readlink(ret, target, sizeof(target));
+		if (size <= 0)
+			continue;
+		if (links++ >= LINKS_MAX || (size_t)size + strlen(name) >= sizeof(target))
+			return false;
+		memcpy(target + size, name, strlen(name) + 1);
+		name = memcpy(rest, target, sizeof(rest));
+		ret[*rest == '/' ? 0 : parent] = '\0';
+	}
+	return *ret != '\0';
+}
+
 /* systemd ignores noauto beside x-systemd.automount. Swap has no directory. */
 static bool is_expected(const struct mntent *entry)
 {
@@ -95,9 +159,11 @@ static bool search_table(const char *path, char ret[PATH_MAX], char ret_source[P
 	while (!is_missing && getmntent_r(table, &entry, line, sizeof(line))) {
 		if (!is_expected(&entry))
 			continue;
-		/* Another mount may hang, so only a name that the kernel does not list is resolved.
-		 */
-		if (mounts_has(entry.mnt_dir) || !realpath(entry.mnt_dir, ret))
+		/* fstab may name a mount point through a link. */
+		if (mounts_has(entry.mnt_dir) ||
+			!(is_within(path, entry.mnt_dir)
+					? realpath(entry.mnt_dir, ret) != NULL
+					: resolve_beside(entry.mnt_dir, real, ret)))
 			snprintf(ret, PATH_MAX, "%s", entry.mnt_dir);
 		if (!is_within(path, entry.mnt_dir) && !is_within(real, ret))
 			continue;

@@ -479,16 +479,23 @@ vmdk_vm() {
 	grep -q today "$DISK"
 }
 
-@test "a third host still reports its VMs while the search for missing mounts hangs" {
-	make_hosts
-	on_files
-	domain db "$(drive "$DISK" vda)" >kvm-03/libvirt/qemu/db.xml
-	# kvm-03 is not a host of the VM, so its silence would only be a warning.
-	stand_in hanging '[ $(uname -n) != kvm-03 ] || exec sleep 60; cat >/dev/null; echo ok'
-	mount --bind bin/hanging /usr/libexec/relevo/mounts
-	run relevo remove web --print
-	umount -l /usr/libexec/relevo/mounts
-	[[ $status = 2 && $output == *"'db'"* ]] || fail "$status: $output"
+@test "the search for missing mounts follows the links of fstab, but not into another mount that hangs" {
+	local device request
+	mkdir -p hung disks/nas/vms disks/other
+	ln -s "$WORK/hung" to-hung
+	ln -s disks/other/.././nas to-nas
+	ln -s loop loop
+	printf "nas:/vms $WORK/%s nfs nofail 0 0\n" hung/sub to-hung/ to-hung/sub loop to-nas/vms >/etc/fstab
+	# Nobody answers the requests of this file system.
+	[ -c /dev/fuse ] || mknod /dev/fuse c 10 229
+	exec {device}<>/dev/fuse
+	mount --internal-only -t fuse -o "fd=$device,rootmode=40000,user_id=0,group_id=0" hung hung
+	request=$(printf '%s\n' "$WORK"/disks/{other,nas/vms}/db.xml)
+	run timeout 20 /usr/libexec/relevo/mounts <<<"$request"
+	exec {device}>&-
+	umount -l hung
+	: >/etc/fstab
+	[ "$status $output" = "0 ok $WORK/disks/nas/vms" ] || fail "$status: $output"
 }
 
 @test "a missing mount is no obstacle if it hides a raw disk or a CD, but a failed automount is one for an image" {

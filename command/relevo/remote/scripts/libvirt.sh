@@ -311,14 +311,14 @@ relevo_find_path_error() (
 )
 
 # Reads paths, and prints why one of them may lie in a missing mount. Otherwise it fails, also in older releases,
-# which lack the helper. A host that needs 20 s for its reply counts as silent, and its VMs are then unknown.
+# which lack the helper.
 relevo_find_missing_mount() (
 	helper=$(relevo_find_helper mounts) || exit
-	answer=$(timeout 5 "$helper" 2>/dev/null) || answer=
+	answer=$("$helper" 2>/dev/null) || answer=
 	case $answer in
 	'ok /'*) printf "'%s' of /etc/fstab is not mounted\n" "${answer#ok }" ;;
 	ok*) exit 1 ;;
-	*) printf "'%s' cannot check the mounts of /etc/fstab, of which one may hang\n" "$helper" ;;
+	*) printf "'%s' cannot check the mounts of /etc/fstab\n" "$helper" ;;
 	esac
 )
 
