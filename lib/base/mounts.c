@@ -34,42 +34,36 @@ static bool is_within(const char *path, const char *directory)
 	return is_same(path, directory) || file_is_below(path, directory);
 }
 
-enum mount_kind {
-	MOUNT_NONE,
-	MOUNT_LOCAL,
-	MOUNT_MAY_HANG, /* it waits for a server, a cluster or a daemon, or its type is unknown */
-};
-
-static enum mount_kind classify_type(const char *type)
+/* Any other type may wait for a server, a cluster or a daemon. */
+static bool is_local_type(const char *type)
 {
 	static const char *const local[] = { "ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs",
 		"tmpfs", "overlay" };
 
 	for (size_t i = 0; i < sizeof(local) / sizeof(*local); i++)
 		if (strcmp(type, local[i]) == 0)
-			return MOUNT_LOCAL;
-	return MOUNT_MAY_HANG;
+			return true;
+	return false;
 }
 
-/* The last line for a mount point is the mount that covers the others. */
-static enum mount_kind find_mount(const char *directory)
+static bool has_mount(const char *directory, bool ignores_local)
 {
 	FILE *table = setmntent("/proc/self/mounts", "re");
 	char line[ENTRY_MAX];
 	struct mntent entry;
-	enum mount_kind kind = MOUNT_NONE;
+	bool is_found = false;
 
-	while (table && getmntent_r(table, &entry, line, sizeof(line)))
-		if (is_same(entry.mnt_dir, directory))
-			kind = classify_type(entry.mnt_type);
+	while (table && !is_found && getmntent_r(table, &entry, line, sizeof(line)))
+		is_found = is_same(entry.mnt_dir, directory) &&
+			   !(ignores_local && is_local_type(entry.mnt_type));
 	if (table)
 		endmntent(table);
-	return kind;
+	return is_found;
 }
 
 bool mounts_has(const char *directory)
 {
-	return find_mount(directory) != MOUNT_NONE;
+	return has_mount(directory, false);
 }
 
 /* Resolves the longest part of an absolute path that exists. A link into a missing mount dangles.
@@ -123,7 +117,7 @@ static bool resolve_beside(const char *directory, const char *real, char ret[PAT
 				*strrchr(ret, '/') = '\0';
 			continue;
 		}
-		if (!is_within(real, ret) && find_mount(ret) == MOUNT_MAY_HANG)
+		if (!is_within(real, ret) && has_mount(ret, true))
 			return false;
 		size = readlink(ret, target, sizeof(target));
 		if (size <= 0)

@@ -11,8 +11,9 @@ bool mounts_has(const char *directory);
 
 /*
  * True if the path is at or below a mount point of /etc/fstab that is not mounted, which `ret` then
- * names. An entry that only mounts on request does not count. It may block if the path's own file
- * system hangs, but it does not enter other network or cluster file systems.
+ * names. An entry that only mounts on request does not count. It may block if the file system of
+ * the path, or of its bind mount's source, hangs. It enters no other network or cluster file
+ * system, and so misses an entry that is named through a link in one of those.
  */
 bool mounts_find_missing(const char *path, char ret[PATH_MAX]);
 

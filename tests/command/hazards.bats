@@ -433,7 +433,7 @@ vmdk_vm() {
 	make_hosts
 	on_files
 	echo "nas:/vms $WORK/nas nfs nofail 0 0" >/etc/fstab
-	for link in libvirt/qemu/db.xml:db.xml libvirt/libxl:libxl libvirt/storage/pool.xml:pool.xml \
+	for link in libvirt/qemu/db.xml:db.xml libvirt/libxl:libxl libvirt/lxc:lxc \
 		xen/db.cfg:db.cfg xen/db.cfg:old.cfg xen/vms:vms xen/vms:; do
 		ln -s "$WORK/nas/${link#*:}" "kvm-02/${link%:*}"
 		refused "'$WORK/nas' of /etc/fstab is not mounted" remove web
@@ -480,19 +480,19 @@ vmdk_vm() {
 }
 
 @test "the search for missing mounts follows the links of fstab, but not into another mount that hangs" {
-	local device request
+	local hungfs request
 	mkdir -p hung disks/nas/vms disks/other
 	ln -s "$WORK/hung" to-hung
 	ln -s disks/other/.././nas to-nas
 	ln -s loop loop
 	printf "nas:/vms $WORK/%s nfs nofail 0 0\n" hung/sub to-hung/ to-hung/sub loop to-nas/vms >/etc/fstab
-	# Nobody answers the requests of this file system.
-	[ -c /dev/fuse ] || mknod /dev/fuse c 10 229
-	exec {device}<>/dev/fuse
-	mount --internal-only -t fuse -o "fd=$device,rootmode=40000,user_id=0,group_id=0" hung hung
+	"$TESTS/../build/fakes/hungfs" -f "$WORK/hung" 3>&- &
+	hungfs=$!
+	until_true 20 grep -q "$WORK/hung " /proc/self/mounts
+	kill -STOP $hungfs # so that lookups hang too
 	request=$(printf '%s\n' "$WORK"/disks/{other,nas/vms}/db.xml)
 	run timeout 20 /usr/libexec/relevo/mounts <<<"$request"
-	exec {device}>&-
+	kill -KILL $hungfs
 	umount -l hung
 	: >/etc/fstab
 	[ "$status $output" = "0 ok $WORK/disks/nas/vms" ] || fail "$status: $output"

@@ -760,8 +760,8 @@ disk_xml() { # TARGET PATH [ELEMENTS]
 @test "a restore refuses in time if the search for the mount of the saved memory hangs" {
 	local hungfs
 	mkdir "$BATS_TEST_TMPDIR/hung"
-	echo "nas:/vms $BATS_TEST_TMPDIR/hung/nfs nfs defaults 0 0" >/etc/fstab
-	recorded_guest snapshot=/var/lib/libvirt/saved
+	echo "$BATS_TEST_TMPDIR/hung/nfs /proc none bind 0 0" >/etc/fstab
+	recorded_guest snapshot=/proc/saved
 	"$ROOT/build/fakes/hungfs" -f "$BATS_TEST_TMPDIR/hung" 3>&- &
 	hungfs=$!
 	until_true 20 grep -q "$BATS_TEST_TMPDIR/hung " /proc/self/mounts

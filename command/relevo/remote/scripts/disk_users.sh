@@ -16,7 +16,7 @@ relevo_report_hidden() (
 # FILE...: these definitions, and those of all VMs that libvirt or xl knows.
 relevo_definition_facts() (
 	set -- "$@" /etc/libvirt/qemu/*.xml /etc/libvirt/libxl/*.xml /etc/libvirt/lxc/*.xml
-	relevo_report_hidden "$@" /etc/libvirt/storage/*.xml /etc/xen/* /etc/xen/*/* /etc/xen/*/*/* \
+	relevo_report_hidden "$@" /etc/libvirt/storage /etc/xen/* /etc/xen/*/* /etc/xen/*/*/* \
 		"$(relevo_xl_directory XENDOMAINS_AUTO /etc/xen/auto)"/*
 	for file; do
 		relevo_part other "$file"
