@@ -53,7 +53,8 @@ has_logged_more() { # NODE PATTERN COUNT
 
 # Corosync excludes the node with the ID 2. COMMAND runs when that node has formed its own membership.
 cut_resets_in_time() { # [COMMAND...]
-	local fenced="Peer $B was terminated" alone='Sync members.1.' resets fencings memberships
+	local fenced="Peer $B was terminated" alone='Sync members.1.' resets fencings memberships starts
+	starts=$(count_logged "$B" 'Initializing transport')
 	resets=$(ends "$B") fencings=$(count_logged "$A" "$fenced") memberships=$(count_logged "$B" "$alone")
 	touch "$STATE/dark-$B"
 	lab lose "$B,$D" 100
@@ -61,6 +62,7 @@ cut_resets_in_time() { # [COMMAND...]
 	"$@"
 	PAUSE=0.1 until_true 15 has_logged_more "$A" "$fenced" "$fencings"
 	has_ended "$B" $((resets + 1))
+	[ "$(count_logged "$B" 'Initializing transport')" = "$starts" ]
 	note "the reset came $(($(now) - $(last_end "$B"))) ms before the end of the wait"
 	until_true 10 runs_on "of-$B" "$A"
 	runs_on of-$D $D

@@ -77,6 +77,12 @@ teardown_file() {
 	until_true 5 has_logged d 'Sync left'
 	until_true 3 has_logged c 'ending Corosync'
 	run -1 has_logged d 'ending Corosync'
+	# systemd would try this, for the restart of corosync-qdevice.
+	# shellcheck disable=SC2016 # for the node's shell
+	until_true 3 lab run c sh -c 'grep "OFDLCK.*:$(stat -c %i /run/corosync.pid) " /proc/locks'
+	run lab run c timeout 5 corosync -f
+	[[ $status != 0 && $status != 124 ]] || fail "$status: $output"
+	until_true 3 has_logged c 'Another Corosync instance'
 	# A new daemon keeps the deadline, and the right to continue.
 	deadline=$(read_deadline d)
 	for node in a d; do

@@ -2,6 +2,7 @@
 /* stale_quorum: votequorum is the only service that answers during a synchronisation. */
 #include "stale_quorum.h"
 
+#include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -20,12 +21,14 @@
 #include "cib/corosync_conf.h"
 #include "cib/quorum_guard.h"
 #include "device_vote.h"
+#include "fencing/sbd_config.h"
 #include "quorum_probe.h"
 
 #define COROSYNC_PID "/run/corosync.pid"
 #define SBD_PID      "/run/sbd.pid"
 #define RECORD       "tiebreak-quorum"
-#define SYSTEMD_MS   500 /* qdevice waits for the heuristic */
+#define BARRIER_MS   60000 /* in addition to the watchdog timeout */
+#define SYSTEMD_MS   500   /* qdevice waits for the heuristic */
 
 /* The record lets a new daemon continue in the middle of a synchronisation. */
 struct guard {
@@ -36,6 +39,12 @@ struct guard {
 	long long kill_at; /* an instant of deadline_now(); 0: none */
 	unsigned answers;  /* of the probe, at the last look */
 };
+
+/* The lock that keeps a killed Corosync from starting again. */
+static struct {
+	int fd;
+	long long until; /* an instant of deadline_now() */
+} barrier = { .fd = -1 };
 
 /* During a synchronisation, the device's vote may still be the one for the previous membership. */
 enum quorum_standing judge_standing(const struct votequorum_info *info)
@@ -79,6 +88,33 @@ bool is_host_resetting(void)
 }
 
 /*
+ * The restart of corosync-qdevice by systemd would start Corosync again. sbd would then feed the
+ * watchdog again, and the new Corosync could delay the majority's synchronisation until that loses
+ * its quorum too. Corosync exits before it uses the network if its pid file is locked. Unlike
+ * F_SETLKW, this lock outlasts find_daemon(), which closes the same file.
+ */
+static void raise_barrier(void)
+{
+	const struct flock whole = { .l_type = F_WRLCK };
+
+	if (barrier.fd < 0)
+		barrier.fd = open(COROSYNC_PID, O_WRONLY | O_CLOEXEC);
+	if (barrier.fd < 0 || fcntl(barrier.fd, F_OFD_SETLKW, &whole) < 0)
+		log_line(
+			LOG_CRIT, "cannot keep Corosync from starting again (power this host off)");
+	barrier.until = deadline_now() + 1000LL * sbd_config_watchdog() + BARRIER_MS;
+}
+
+/* A host whose sbd has disks may outlive its Corosync. */
+static void expire_barrier(void)
+{
+	if (barrier.fd < 0 || deadline_now() < barrier.until)
+		return;
+	close(barrier.fd);
+	barrier.fd = -1;
+}
+
+/*
  * Corosync neither reports the loss nor shuts down while its synchronisation is unfinished. Without
  * sbd the majority uses a fence device, and relies on nothing that this node does.
  */
@@ -91,6 +127,8 @@ static void end_corosync(const struct process *corosync)
 	log_line(LOG_CRIT, "ending Corosync: this node is excluded, but still claims quorum");
 	if (!corosync->pid || process_signal(corosync, SIGKILL) < 0)
 		log_line(LOG_CRIT, "cannot end Corosync (power this host off)");
+	else
+		raise_barrier();
 }
 
 static void load_guard(struct guard *ret)
@@ -198,6 +236,7 @@ void stale_quorum_follow(bool (*should_stop)(void))
 	votequorum_callbacks_t callbacks = { 0 };
 	votequorum_handle_t votes;
 
+	expire_barrier();
 	if (votequorum_initialize(&votes, &callbacks) == CS_OK) {
 		follow_votes(votes, should_stop);
 		votequorum_finalize(votes);
