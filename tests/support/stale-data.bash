@@ -86,9 +86,9 @@ repair_disk() { # HOST
 	END
 }
 
-# relevo add replicates over the first link. Corosync continues on the second.
+# relevo add replicates over the second link. Corosync continues on the first.
 lose_replication() { # PERCENT
-	lab lose "$A,$B" "$1" ring
+	lab lose "$A,$B" "$1" replication
 }
 
 drbd_shows() { # HOST PATTERN
