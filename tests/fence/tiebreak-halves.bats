@@ -75,11 +75,12 @@ teardown_file() {
 	for node in b d; do lab run $node kill_and_wait -KILL -F /run/corosync-qdevice/corosync-qdevice.pid; done
 	for paths in a,c a,d b,c b,d; do lab lose $paths 100; done
 	until_true 5 has_logged d 'Sync left'
+	lab run d sh -c 'echo SBD_DEVICE=/dev/shared >/etc/default/sbd'
 	until_true 3 has_logged c 'ending Corosync'
 	run -1 has_logged d 'ending Corosync'
-	# systemd would try this, for the restart of corosync-qdevice.
-	# shellcheck disable=SC2016 # for the node's shell
-	until_true 3 lab run c sh -c 'grep "OFDLCK.*:$(stat -c %i /run/corosync.pid) " /proc/locks'
+	until_true 3 eval '! lab run c pgrep -x corosync'
+	# systemd would do both: it replaces the daemon, and starts Corosync for the restart of corosync-qdevice.
+	lab run c kill_and_wait -KILL --oldest -x relevo-tiebreak
 	run lab run c timeout 5 corosync -f
 	[[ $status != 0 && $status != 124 ]] || fail "$status: $output"
 	until_true 3 has_logged c 'Another Corosync instance'
@@ -93,4 +94,7 @@ teardown_file() {
 	[ "$(read_deadline d)" -le "$deadline" ]
 	until_true 5 has_logged a 'host: 2 link: 0 is down'
 	run -1 has_logged a 'ending Corosync'
+	# A host whose sbd has a disk may keep running, and gets its Corosync back.
+	until_true 3 eval '! lab run d pgrep -x corosync'
+	lab run d corosync
 }

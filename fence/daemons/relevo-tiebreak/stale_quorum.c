@@ -2,7 +2,9 @@
 /* stale_quorum: votequorum is the only service that answers during a synchronisation. */
 #include "stale_quorum.h"
 
+#include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -16,6 +18,7 @@
 #include "base/deadline.h"
 #include "base/file.h"
 #include "base/log.h"
+#include "base/parallel.h"
 #include "base/process.h"
 #include "base/state.h"
 #include "cib/corosync_conf.h"
@@ -27,8 +30,8 @@
 #define COROSYNC_PID "/run/corosync.pid"
 #define SBD_PID      "/run/sbd.pid"
 #define RECORD       "tiebreak-quorum"
-#define BARRIER_MS   60000 /* in addition to the watchdog timeout */
-#define SYSTEMD_MS   500   /* qdevice waits for the heuristic */
+#define BLOCK_S      60  /* in addition to the watchdog timeout */
+#define SYSTEMD_MS   500 /* qdevice waits for the heuristic */
 
 /* The record lets a new daemon continue in the middle of a synchronisation. */
 struct guard {
@@ -39,12 +42,6 @@ struct guard {
 	long long kill_at; /* an instant of deadline_now(); 0: none */
 	unsigned answers;  /* of the probe, at the last look */
 };
-
-/* The lock that keeps a killed Corosync from starting again. */
-static struct {
-	int fd;
-	long long until; /* an instant of deadline_now() */
-} barrier = { .fd = -1 };
 
 /* During a synchronisation, the device's vote may still be the one for the previous membership. */
 enum quorum_standing judge_standing(const struct votequorum_info *info)
@@ -88,30 +85,36 @@ bool is_host_resetting(void)
 }
 
 /*
- * The restart of corosync-qdevice by systemd would start Corosync again. sbd would then feed the
- * watchdog again, and the new Corosync could delay the majority's synchronisation until that loses
- * its quorum too. Corosync exits before it uses the network if its pid file is locked. Unlike
- * F_SETLKW, this lock outlasts find_daemon(), which closes the same file.
+ * The restart of corosync-qdevice by systemd would start a killed Corosync again. sbd would then
+ * feed the watchdog again, and the new Corosync could delay the majority's synchronisation until
+ * that loses its quorum too. Corosync exits before it uses the network if its pid file is locked,
+ * so a process that outlives this daemon waits for that lock. With disks, sbd may keep the host
+ * running, which then needs its Corosync back.
  */
-static void raise_barrier(void)
+static void block_restart(void)
 {
 	const struct flock whole = { .l_type = F_WRLCK };
+	unsigned seconds = (unsigned)sbd_config_watchdog() + BLOCK_S;
+	char devices[3 * PATH_MAX];
+	pid_t pid;
+	int fd;
 
-	if (barrier.fd < 0)
-		barrier.fd = open(COROSYNC_PID, O_WRONLY | O_CLOEXEC);
-	if (barrier.fd < 0 || fcntl(barrier.fd, F_OFD_SETLKW, &whole) < 0)
+	if (sbd_config_devices(devices, sizeof(devices)))
+		return;
+	pid = fork();
+	if (pid < 0)
 		log_line(
 			LOG_CRIT, "cannot keep Corosync from starting again (power this host off)");
-	barrier.until = deadline_now() + 1000LL * sbd_config_watchdog() + BARRIER_MS;
-}
-
-/* A host whose sbd has disks may outlive its Corosync. */
-static void expire_barrier(void)
-{
-	if (barrier.fd < 0 || deadline_now() < barrier.until)
+	if (pid != 0)
 		return;
-	close(barrier.fd);
-	barrier.fd = -1;
+	alarm(seconds);
+	descriptor_close_range(0, ~0U); /* such as the lock that a new daemon needs */
+	fd = open(COROSYNC_PID, O_WRONLY | O_CLOEXEC);
+	while (fcntl(fd, F_SETLKW, &whole) < 0)
+		if (errno != EINTR)
+			_exit(1);
+	while (true)
+		pause();
 }
 
 /*
@@ -125,10 +128,9 @@ static void end_corosync(const struct process *corosync)
 	if (!find_daemon(SBD_PID, &sbd))
 		return;
 	log_line(LOG_CRIT, "ending Corosync: this node is excluded, but still claims quorum");
+	block_restart();
 	if (!corosync->pid || process_signal(corosync, SIGKILL) < 0)
 		log_line(LOG_CRIT, "cannot end Corosync (power this host off)");
-	else
-		raise_barrier();
 }
 
 static void load_guard(struct guard *ret)
@@ -236,7 +238,6 @@ void stale_quorum_follow(bool (*should_stop)(void))
 	votequorum_callbacks_t callbacks = { 0 };
 	votequorum_handle_t votes;
 
-	expire_barrier();
 	if (votequorum_initialize(&votes, &callbacks) == CS_OK) {
 		follow_votes(votes, should_stop);
 		votequorum_finalize(votes);

@@ -24,8 +24,7 @@ enum quorum_standing judge_standing(const struct votequorum_info *info);
 /*
  * Kills a Corosync that claims quorum, is not safe and does not finish its synchronisation, if sbd
  * runs. It needs quorum_probe_start(). Returns when Corosync stops, or when `should_stop` is true.
- * It calls that function every GUARD_POLL_MS, also during a synchronisation. A killed
- * Corosync can start again only after a minute and a further call.
+ * It calls that function every GUARD_POLL_MS, also during a synchronisation.
  */
 void stale_quorum_follow(bool (*should_stop)(void));
 
