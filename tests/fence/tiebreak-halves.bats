@@ -96,5 +96,5 @@ teardown_file() {
 	run -1 has_logged a 'ending Corosync'
 	# A host whose sbd has a disk may keep running, and gets its Corosync back.
 	until_true 3 eval '! lab run d pgrep -x corosync'
-	lab run d corosync
+	run -124 lab run d timeout 2 corosync -f
 }

@@ -2,7 +2,6 @@
 /* stale_quorum: votequorum is the only service that answers during a synchronisation. */
 #include "stale_quorum.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <poll.h>
@@ -94,27 +93,22 @@ bool is_host_resetting(void)
 static void block_restart(void)
 {
 	const struct flock whole = { .l_type = F_WRLCK };
-	unsigned seconds = (unsigned)sbd_config_watchdog() + BLOCK_S;
 	char devices[3 * PATH_MAX];
-	pid_t pid;
-	int fd;
+	pid_t pid = fork();
 
-	if (sbd_config_devices(devices, sizeof(devices)))
-		return;
-	pid = fork();
 	if (pid < 0)
-		log_line(
-			LOG_CRIT, "cannot keep Corosync from starting again (power this host off)");
-	if (pid != 0)
+		log_line(LOG_CRIT, "Corosync may start again (power this host off)");
+	if (pid != 0) /* the parent reads no file, because a slow disk would delay the kill */
 		return;
-	alarm(seconds);
+	signal(SIGTERM, SIG_DFL);
+	signal(SIGINT, SIG_DFL);
 	descriptor_close_range(0, ~0U); /* such as the lock that a new daemon needs */
-	fd = open(COROSYNC_PID, O_WRONLY | O_CLOEXEC);
-	while (fcntl(fd, F_SETLKW, &whole) < 0)
-		if (errno != EINTR)
-			_exit(1);
-	while (true)
+	if (sbd_config_devices(devices, sizeof(devices)))
+		_exit(0);
+	alarm((unsigned)sbd_config_watchdog() + BLOCK_S);
+	if (fcntl(open(COROSYNC_PID, O_WRONLY | O_CLOEXEC), F_SETLKW, &whole) == 0)
 		pause();
+	_exit(1);
 }
 
 /*
@@ -128,7 +122,8 @@ static void end_corosync(const struct process *corosync)
 	if (!find_daemon(SBD_PID, &sbd))
 		return;
 	log_line(LOG_CRIT, "ending Corosync: this node is excluded, but still claims quorum");
-	block_restart();
+	if (corosync->pid)
+		block_restart();
 	if (!corosync->pid || process_signal(corosync, SIGKILL) < 0)
 		log_line(LOG_CRIT, "cannot end Corosync (power this host off)");
 }
