@@ -70,3 +70,8 @@ enum quorum_claim quorum_probe_get_claim(void)
 {
 	return claim;
 }
+
+void quorum_probe_forget_claim(void)
+{
+	claim = CLAIM_UNKNOWN;
+}

@@ -20,4 +20,7 @@ int quorum_probe_start(void);
 unsigned quorum_probe_count_answers(void);
 enum quorum_claim quorum_probe_get_claim(void);
 
+/* For the end of Corosync, which a call that is blocked notices only seconds later. */
+void quorum_probe_forget_claim(void);
+
 #endif

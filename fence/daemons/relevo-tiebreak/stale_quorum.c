@@ -235,6 +235,7 @@ void stale_quorum_follow(bool (*should_stop)(void))
 
 	if (votequorum_initialize(&votes, &callbacks) == CS_OK) {
 		follow_votes(votes, should_stop);
+		quorum_probe_forget_claim();
 		votequorum_finalize(votes);
 	}
 }
