@@ -426,6 +426,16 @@ vmdk_vm() {
 	: >/etc/fstab
 }
 
+is_refused_only_while_missing() {
+	refused "'$WORK/nas' of /etc/fstab is not mounted" remove web
+	mount -t tmpfs nas nas
+	run -0 relevo remove web --print
+	umount -l nas
+	sed -i s/nofail/noauto/ /etc/fstab
+	run -0 relevo remove web --print
+	sed -i s/noauto/nofail/ /etc/fstab
+}
+
 @test "nothing is deleted while a link leads to an image or definition in a missing mount" {
 	local link
 	mkdir nas
@@ -436,17 +446,17 @@ vmdk_vm() {
 	for link in libvirt/qemu/db.xml:db.xml libvirt/libxl:libxl libvirt/lxc:lxc \
 		xen/db.cfg:db.cfg xen/db.cfg:old.cfg xen/vms:vms xen/vms:; do
 		ln -s "$WORK/nas/${link#*:}" "kvm-02/${link%:*}"
-		refused "'$WORK/nas' of /etc/fstab is not mounted" remove web
+		is_refused_only_while_missing
 		rm "kvm-02/${link%:*}"
 	done
 	ln -s "$WORK/nas" nas-link
 	domain db "$(drive "$WORK/nas-link/vms/db.qcow2" vda qcow2)" >kvm-02/libvirt/qemu/db.xml
-	refused "'$WORK/nas' of /etc/fstab is not mounted" remove web
+	is_refused_only_while_missing
 	rm kvm-02/libvirt/qemu/db.xml
 	other_vm ''
 	run -0 relevo remove web --print
 	sed -i "s|/etc/relevo/db.xml|$WORK/nas-link/db.xml|" cib.xml
-	refused "'$WORK/nas' of /etc/fstab is not mounted" remove web
+	is_refused_only_while_missing
 	: >/etc/fstab
 }
 
