@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "cleanup.h"
 #include "file.h"
 
 #define ENTRY_MAX (4 * PATH_MAX) /* a line of either table */
@@ -40,7 +41,7 @@ static bool is_local_type(const char *type)
 	static const char *const local[] = { "ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs",
 		"tmpfs", "overlay" };
 
-	for (size_t i = 0; i < sizeof(local) / sizeof(*local); i++)
+	for (size_t i = 0; i < ARRAY_SIZE(local); i++)
 		if (strcmp(type, local[i]) == 0)
 			return true;
 	return false;
