@@ -47,6 +47,24 @@ static void test_relations(void)
 		27, "a half first waits for the device");
 }
 
+static long sync_ms(long seconds, const char *conf)
+{
+	return cluster_timeouts(NETWORK_UNCHANGED, seconds, conf).qdevice_sync_ms;
+}
+
+static void test_sync_timeout(void)
+{
+	static const char odd[] = POOL(RING_NODE("3"));
+
+	same(sync_ms(10, odd), 10000, "two of three nodes keep the vote through an interruption");
+	same(sync_ms(12, odd), 9600, "a longer watchdog timeout covers the interruption anyway");
+	same(sync_ms(5, odd), 5000, "sbd accepts no more than its watchdog timeout");
+	same(sync_ms(10, POOL("")), 8000, "of two nodes, the loser waits for the device");
+	same(sync_ms(10, POOL(RING_NODE("3") RING_NODE("4"))), 8000, "so does a half of four");
+	same(sync_ms(10, RING("", QNETD("", "lms"), RING_NODE("3"))), 8000, "and a node with lms");
+	same(sync_ms(10, three), 8000, "without a device, SBD_DELAY_START stays as it is");
+}
+
 static void test_detection(void)
 {
 	same(corosync_membership_ms(two), 6600, "corosync's default token and consensus");
@@ -178,6 +196,7 @@ static void test_heuristics(void)
 int main(void)
 {
 	test_relations();
+	test_sync_timeout();
 	test_detection();
 	test_networks();
 	test_written_timeouts();

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/cleanup.h"
+#include "cib/corosync_conf.h"
 #include "command/relevo/cluster/fencing/cluster_timeouts.h"
 #include "command/relevo/cluster/quorum_settings.h"
 #include "command/relevo/verbs/doctor/doctor_facts.h"
@@ -17,6 +18,7 @@
 #define LEVELS  LEVEL("target-pattern='.*'", "1", "watchdog")
 
 static struct doctor_facts facts;
+static char advice[1024]; /* of the finding that finds() has returned */
 
 /* The first finding of all checks of the watchdog; "" if there is none. */
 static const char *finds(const char *options, const char *levels, const char *conf)
@@ -36,6 +38,7 @@ static const char *finds(const char *options, const char *levels, const char *co
 	for (size_t i = 0; i < ARRAY_SIZE(checks); i++)
 		checks[i](&doctor);
 	snprintf(what, sizeof(what), "%s", doctor.count ? doctor.findings[0].what : "");
+	snprintf(advice, sizeof(advice), "%s", doctor.count ? doctor.findings[0].mend : "");
 	return what;
 }
 
@@ -118,6 +121,23 @@ static void test_older_clusters(void)
 	ok(strstr(finds(OPTIONS LAN, LEVELS, node), "relevo-tiebreak"), "a quorum node needs it");
 }
 
+#define ODD_POOL(totem) RING(totem "token_coefficient: 0\n", QNETD("", "ffsplit"), RING_NODE("3"))
+
+static void test_odd_pool(void)
+{
+	auto_free char *slow = join(10, ODD_POOL("token: 4000\n"));
+	auto_free char *conf = NULL;
+
+	ok(strstr(finds("", "", slow), "is 10000 ms, and with less than 12220 ms"),
+		"a long token timeout, and sbd with disks");
+	ok(strstr(advice, "relevo leave"), "join cannot exceed the watchdog timeout");
+	test_what_join_writes(ODD_POOL(""));
+	conf = corosync_conf_set_number(join(10, ODD_POOL("")), "quorum.device.sync_timeout", 8000);
+	ok(strstr(finds(OPTIONS, LEVELS, conf), "is 8000 ms, and with less than 9540 ms"),
+		"what relevo join of release 0.38.7 has written");
+	ok(strstr(advice, "relevo join"), "join corrects it");
+}
+
 static void test_host(const char *conf)
 {
 	facts.has_softdog = KNOWN_YES;
@@ -145,6 +165,7 @@ int main(void)
 
 	test_what_join_writes(qnetd);
 	test_what_join_writes(RING("token: 10000\n", "", RING_NODE("3")));
+	test_odd_pool();
 	conf = join(10, qnetd);
 	test_cluster(conf);
 	test_quorum();

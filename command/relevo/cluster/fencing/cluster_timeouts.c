@@ -21,6 +21,9 @@
 /* For the lowest rank, relevo-tiebreak adds two fifths to the consensus timeout, up to this. */
 #define RANK_MOST_MS 2000
 
+/* Corosync forms a membership about 1.2 s after the end of the consensus timeout. */
+#define COMMIT_MS 1500
+
 /* The longest that fence_ipmi waits for a BMC by default: login_timeout and shell_timeout. */
 #define SLOW_BMC_S 8
 
@@ -120,20 +123,37 @@ static struct totem_timeouts derive_totem(enum network network, struct totem_tim
 	return totem;
 }
 
+static long longest_consensus_ms(const struct totem_timeouts *totem)
+{
+	long rank_ms = totem->consensus_ms * 2 / 5;
+
+	return totem->consensus_ms + (rank_ms < RANK_MOST_MS ? rank_ms : RANK_MOST_MS);
+}
+
 /*
  * From the exclusion of a host that still reaches a third node until its Corosync has ended. The
  * host forms its own membership up to one consensus timeout after the majority.
  */
 static long stale_quorum_ms(const struct cluster_timeouts *timeouts, const char *conf)
 {
-	long consensus_ms = timeouts->totem.consensus_ms, rank_ms = consensus_ms * 2 / 5;
 	long limit_ms = GUARD_LOST_MS;
 
-	if (rank_ms > RANK_MOST_MS)
-		rank_ms = RANK_MOST_MS;
 	if (guard_can_be_contested(conf))
 		limit_ms = guard_contested_ms(conf, timeouts->qdevice_sync_ms);
-	return consensus_ms + rank_ms + limit_ms + GUARD_DELAY_MS;
+	return longest_consensus_ms(&timeouts->totem) + limit_ms + GUARD_DELAY_MS;
+}
+
+/*
+ * With ffsplit and an odd number of nodes, the smallest majority needs the device's vote too. If a
+ * cut interrupts a synchronisation before the device has learnt of it, Corosync ignores the
+ * device's polls until the next membership, and drops the vote after sync_timeout (votequorum.c).
+ */
+static long least_sync_ms(const struct totem_timeouts *totem, const char *conf)
+{
+	if (!corosync_conf_has_qdevice(conf) || corosync_conf_count(conf) <= 2 ||
+		guard_can_be_contested(conf))
+		return 0;
+	return whole_token_ms(totem) + longest_consensus_ms(totem) + COMMIT_MS;
 }
 
 struct cluster_timeouts cluster_timeouts(enum network network, long watchdog_s, const char *conf)
@@ -147,8 +167,12 @@ struct cluster_timeouts cluster_timeouts(enum network network, long watchdog_s, 
 	timeouts.changes_totem = memcmp(&timeouts.totem, &old, sizeof(old)) != 0;
 	timeouts.membership_ms = whole_token_ms(&timeouts.totem) + timeouts.totem.consensus_ms;
 	timeouts.pause_ms = tolerated_pause_ms(&timeouts.totem);
+	timeouts.least_sync_ms = least_sync_ms(&timeouts.totem, conf);
 	/* sbd stops feeding the watchdog while sync_timeout is longer than the watchdog timeout. */
 	timeouts.qdevice_sync_ms = watchdog_s * 800;
+	/* Here relevo-tiebreak ends an excluded host's Corosync without waiting for the device. */
+	if (timeouts.qdevice_sync_ms < timeouts.least_sync_ms)
+		timeouts.qdevice_sync_ms = watchdog_s * 1000;
 	/* qnetd drops a silent host after 1.2 times this, and the survivor waits sync_timeout. */
 	timeouts.qdevice_ms = watchdog_s * 500;
 	/* A host learns that it has lost quorum up to sync_timeout late. Then its watchdog runs. */

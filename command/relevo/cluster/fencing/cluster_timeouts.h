@@ -39,6 +39,7 @@ struct cluster_timeouts {
 	bool changes_totem; /* corosync.conf does not have these values yet */
 	long membership_ms; /* from a node's failure to the new membership */
 	long pause_ms;      /* the longest network pause that keeps the membership */
+	long least_sync_ms; /* with a shorter sync_timeout, a majority can lose quorum; or 0 */
 
 	long watchdog_s;        /* SBD_WATCHDOG_TIMEOUT */
 	long qdevice_ms;        /* quorum.device.timeout */

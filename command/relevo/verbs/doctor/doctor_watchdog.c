@@ -148,10 +148,33 @@ void check_watchdog_margin(struct doctor *doctor)
 	}
 }
 
+static void check_sync_margin(struct doctor *doctor)
+{
+	const char *conf = doctor->facts->corosync_conf;
+	struct cluster_timeouts right;
+	long timeout_ms, sync_ms;
+	char host[256];
+
+	if (!find_timeouts(doctor, &right) || !timeouts_read_qdevice(conf, &timeout_ms, &sync_ms) ||
+		sync_ms >= right.least_sync_ms)
+		return;
+	doctor_find(doctor,
+		"the quorum device's sync_timeout is %ld ms, and with less than %ld ms a cut between two nodes can cost all nodes their quorum",
+		sync_ms, right.least_sync_ms);
+	corosync_conf_get(conf, "quorum.device.net.host", host);
+	if (fence_is_diskless(doctor->cib) && right.qdevice_sync_ms >= right.least_sync_ms)
+		advise_join(doctor);
+	else
+		doctor_advise(doctor,
+			"relevo leave %s (an odd number of nodes needs no quorum device)", host);
+}
+
 void check_watchdog_network(struct doctor *doctor)
 {
 	const char *conf = doctor->facts->corosync_conf;
 
+	if (conf && (fence_is_diskless(doctor->cib) || doctor->facts->sbd_runs == KNOWN_YES))
+		check_sync_margin(doctor);
 	if (!conf || !fence_is_diskless(doctor->cib))
 		return;
 	if (cluster_timeouts(watchdog_kept_network(doctor->cib), 0, conf).changes_totem) {
