@@ -108,7 +108,7 @@ has_sync_timeout() { # MILLISECONDS
 	done
 }
 
-@test "doctor reports a sync_timeout that a cut can outlast, and both of its remedies reset no host" {
+@test "doctor reports a sync_timeout that a cut can outlast, and join corrects it without a reset" {
 	has_sync_timeout 10000
 	for node in "$A" "$B" $D; do
 		on "$node" sed -i 's/sync_timeout: .*/sync_timeout: 8000/' /etc/corosync/corosync.conf </dev/null
@@ -117,12 +117,6 @@ has_sync_timeout() { # MILLISECONDS
 	run -1 on "$A" relevo doctor --skip=clock,fence-test,softdog "$SLOW"
 	[[ $output == *"sync_timeout is 8000 ms"*"relevo join $B --watchdog"* ]] || fail "$output"
 	on "$A" relevo join "$B" --watchdog --yes "$SLOW" </dev/null
-	has_sync_timeout 10000
-	# doctor names the host as corosync.conf does.
-	address=$(on "$A" corosync-cmapctl -g quorum.device.net.host </dev/null)
-	on "$A" relevo leave "${address##* }" --yes "$SLOW" </dev/null
-	on "$A" corosync-quorumtool -s </dev/null | grep -E '^Quorum: +2'
-	on "$A" relevo join "$B" --vote="qnetd:$C" --yes "$SLOW" </dev/null
 	has_sync_timeout 10000
 	until_true 20 is_complete
 	[ ! -s "$STATE/ends" ]

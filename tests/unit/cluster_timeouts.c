@@ -19,7 +19,9 @@ static bool is_safe(long seconds, const char *conf)
 
 	return times.qdevice_sync_ms / 1000 <= seconds &&
 	       times.qdevice_ms * 12 / 10 < times.qdevice_sync_ms &&
-	       times.wait_s * 1000 > times.qdevice_sync_ms + seconds * 1000 &&
+	       /* With an odd number of nodes, relevo-tiebreak does not wait for the device. */
+	       (corosync_conf_count(conf) % 2 ||
+		       times.wait_s * 1000 > times.qdevice_sync_ms + seconds * 1000) &&
 	       (corosync_conf_count(conf) == 2 ||
 		       times.wait_s * 1000 > times.totem.consensus_ms + 5000 + seconds * 1000) &&
 	       times.fencing_timeout_s * 12 / 10 > times.fencing_timeout_s + times.wait_s &&
@@ -31,8 +33,8 @@ static bool is_safe(long seconds, const char *conf)
 
 static void test_relations(void)
 {
-	static const char *const confs[] = { three, ffsplit,
-		RING("token: 30000\n", "", RING_NODE("3")) };
+	static const char *const confs[] = { three, ffsplit, POOL(RING_NODE("3")),
+		POOL(RING_NODE("3") RING_NODE("4")), RING("token: 30000\n", "", RING_NODE("3")) };
 	int unsafe = 0;
 
 	for (long seconds = SBD_DEFAULT_S; seconds <= WATCHDOG_MOST_S; seconds++)
@@ -44,7 +46,7 @@ static void test_relations(void)
 	same(cluster_timeouts(NETWORK_UNCHANGED, 10, POOL(RING_NODE("3"))).wait_s, 20,
 		"also for three nodes with qnetd");
 	same(cluster_timeouts(NETWORK_UNCHANGED, 10, POOL(RING_NODE("3") RING_NODE("4"))).wait_s,
-		27, "a half first waits for the device");
+		29, "a half first waits for the device");
 }
 
 static long sync_ms(long seconds, const char *conf)
@@ -52,16 +54,32 @@ static long sync_ms(long seconds, const char *conf)
 	return cluster_timeouts(NETWORK_UNCHANGED, seconds, conf).qdevice_sync_ms;
 }
 
+static long configured_wait_s(const char *conf, long ms)
+{
+	auto_free char *changed =
+		corosync_conf_set_number(strdup(conf), "quorum.device.sync_timeout", ms);
+
+	return configured_timeouts(10, changed).wait_s;
+}
+
 static void test_sync_timeout(void)
 {
 	static const char odd[] = POOL(RING_NODE("3"));
+	static const char even[] = POOL(RING_NODE("3") RING_NODE("4"));
 
 	same(sync_ms(10, odd), 10000, "two of three nodes keep the vote through an interruption");
 	same(sync_ms(12, odd), 9600, "a longer watchdog timeout covers the interruption anyway");
 	same(sync_ms(5, odd), 5000, "sbd accepts no more than its watchdog timeout");
-	same(sync_ms(10, POOL("")), 8000, "of two nodes, the loser waits for the device");
-	same(sync_ms(10, POOL(RING_NODE("3") RING_NODE("4"))), 8000, "so does a half of four");
-	same(sync_ms(10, RING("", QNETD("", "lms"), RING_NODE("3"))), 8000, "and a node with lms");
+	same(sync_ms(10, POOL("")), 8000, "two nodes have relevo-quorumd");
+	same(sync_ms(10, even), 10000, "the winning half of four nodes needs the vote too");
+	same(least_watchdog_s(odd), 10, "the default watchdog timeout suits a pool");
+	same(least_watchdog_s(RING("", QNETD("", "ffsplit"), RING_NODE("3"))), 12,
+		"Corosync's token_coefficient needs a longer one");
+	same(configured_wait_s(even, 8000), 27,
+		"the wait of release 0.38.7 suits its sync_timeout");
+	same(configured_wait_s(even, 10900), 30, "a longer sync_timeout needs a longer wait");
+	same(configured_wait_s(even, 30000), 29, "sbd distrusts this one, whatever the wait is");
+	same(configured_wait_s(odd, 10900), 20, "a minority does not wait for the device");
 	same(sync_ms(10, three), 8000, "without a device, SBD_DELAY_START stays as it is");
 }
 

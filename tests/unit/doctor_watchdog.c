@@ -128,12 +128,13 @@ static void test_odd_pool(void)
 	auto_free char *slow = join(10, ODD_POOL("token: 4000\n"));
 	auto_free char *conf = NULL;
 
-	ok(strstr(finds("", "", slow), "is 10000 ms, and with less than 12220 ms"),
+	ok(strstr(finds("", "", slow), "is 10000 ms, and a cut can delay its vote for 12220 ms"),
 		"a long token timeout, and sbd with disks");
-	ok(strstr(advice, "relevo leave"), "join cannot exceed the watchdog timeout");
+	ok(strstr(advice, "at least 13 s"), "join does not change the timeout of the disks");
 	test_what_join_writes(ODD_POOL(""));
 	conf = corosync_conf_set_number(join(10, ODD_POOL("")), "quorum.device.sync_timeout", 8000);
-	ok(strstr(finds(OPTIONS, LEVELS, conf), "is 8000 ms, and with less than 9540 ms"),
+	ok(strstr(finds(OPTIONS, LEVELS, conf),
+		   "is 8000 ms, and a cut can delay its vote for 9540 ms"),
 		"what relevo join of release 0.38.7 has written");
 	ok(strstr(advice, "relevo join"), "join corrects it");
 }

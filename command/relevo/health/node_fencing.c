@@ -69,8 +69,7 @@ static void find_late_resets(struct finder *finder)
 		report_problem(finder, PROBLEM_LATE_RESET, about_node(finder, node->name),
 			"runs no current relevo-tiebreak: after a cut between two nodes, its services can run twice");
 	}
-	right = cluster_timeouts(
-		NETWORK_UNCHANGED, query->fencing.facts.watchdog_s, query->corosync_conf);
+	right = configured_timeouts(query->fencing.facts.watchdog_s, query->corosync_conf);
 	wait_s = watchdog_find_short_wait(cluster->cib, &right);
 	if (!wait_s)
 		return;

@@ -144,16 +144,36 @@ static long stale_quorum_ms(const struct cluster_timeouts *timeouts, const char 
 }
 
 /*
- * With ffsplit and an odd number of nodes, the smallest majority needs the device's vote too. If a
- * cut interrupts a synchronisation before the device has learnt of it, Corosync ignores the
- * device's polls until the next membership, and drops the vote after sync_timeout (votequorum.c).
+ * Two of three or four nodes need the device's vote too. If a cut interrupts a synchronisation
+ * before the device has learnt of it, Corosync ignores the device's polls until the next
+ * membership, and drops the vote after sync_timeout (votequorum.c). Two nodes have relevo-quorumd.
  */
 static long least_sync_ms(const struct totem_timeouts *totem, const char *conf)
 {
-	if (!corosync_conf_has_qdevice(conf) || corosync_conf_count(conf) <= 2 ||
-		guard_can_be_contested(conf))
+	if (!corosync_conf_has_qdevice(conf) || corosync_conf_count(conf) <= 2)
 		return 0;
 	return whole_token_ms(totem) + longest_consensus_ms(totem) + COMMIT_MS;
+}
+
+/* Sets the times that depend on sync_timeout. */
+static void derive_waits(struct cluster_timeouts *timeouts, const char *conf)
+{
+	long watchdog_s = timeouts->watchdog_s;
+
+	/* Of two hosts, one learns up to sync_timeout late that it has lost quorum. */
+	timeouts->wait_s = 2 * watchdog_s;
+	if (corosync_conf_count(conf) > 2)
+		timeouts->wait_s = larger(timeouts->wait_s,
+			watchdog_s + (stale_quorum_ms(timeouts, conf) + 999) / 1000);
+	/*
+	 * Before 2.1.6, Pacemaker allows all levels together 1.2 times the timeout of the device.
+	 * If the device hangs for all of its time, the wait must fit into the remaining fifth.
+	 */
+	timeouts->fencing_timeout_s = 6 * timeouts->wait_s;
+	/* A host that rejoins before the wait has ended is told that it was fenced, and stops. */
+	timeouts->start_delay_s =
+		(timeouts->membership_ms + timeouts->qdevice_sync_ms + 999) / 1000 + SLOW_BMC_S +
+		timeouts->wait_s + 1;
 }
 
 struct cluster_timeouts cluster_timeouts(enum network network, long watchdog_s, const char *conf)
@@ -170,25 +190,32 @@ struct cluster_timeouts cluster_timeouts(enum network network, long watchdog_s, 
 	timeouts.least_sync_ms = least_sync_ms(&timeouts.totem, conf);
 	/* sbd stops feeding the watchdog while sync_timeout is longer than the watchdog timeout. */
 	timeouts.qdevice_sync_ms = watchdog_s * 800;
-	/* Here relevo-tiebreak ends an excluded host's Corosync without waiting for the device. */
 	if (timeouts.qdevice_sync_ms < timeouts.least_sync_ms)
 		timeouts.qdevice_sync_ms = watchdog_s * 1000;
 	/* qnetd drops a silent host after 1.2 times this, and the survivor waits sync_timeout. */
 	timeouts.qdevice_ms = watchdog_s * 500;
-	/* A host learns that it has lost quorum up to sync_timeout late. Then its watchdog runs. */
-	timeouts.wait_s = 2 * watchdog_s;
-	if (corosync_conf_count(conf) > 2)
-		timeouts.wait_s = larger(timeouts.wait_s,
-			watchdog_s + (stale_quorum_ms(&timeouts, conf) + 999) / 1000);
-	/*
-	 * Before 2.1.6, Pacemaker allows all levels together 1.2 times the timeout of the device.
-	 * If the device hangs for all of its time, the wait must fit into the remaining fifth.
-	 */
-	timeouts.fencing_timeout_s = 6 * timeouts.wait_s;
-	/* A host that rejoins before the wait has ended is told that it was fenced, and stops. */
-	timeouts.start_delay_s = (timeouts.membership_ms + timeouts.qdevice_sync_ms + 999) / 1000 +
-				 SLOW_BMC_S + timeouts.wait_s + 1;
+	derive_waits(&timeouts, conf);
 	return timeouts;
+}
+
+struct cluster_timeouts configured_timeouts(long watchdog_s, const char *conf)
+{
+	struct cluster_timeouts timeouts = cluster_timeouts(NETWORK_UNCHANGED, watchdog_s, conf);
+	long timeout_ms, sync_ms;
+
+	/* A value that sbd distrusts is a fault of its own, which no longer wait corrects. */
+	if (timeouts_read_qdevice(conf, &timeout_ms, &sync_ms) && sync_ms / 1000 <= watchdog_s) {
+		timeouts.qdevice_sync_ms = sync_ms;
+		derive_waits(&timeouts, conf);
+	}
+	return timeouts;
+}
+
+long least_watchdog_s(const char *conf)
+{
+	long sync_ms = cluster_timeouts(NETWORK_UNCHANGED, 0, conf).least_sync_ms;
+
+	return larger(WATCHDOG_LEAST_S, (sync_ms + 999) / 1000);
 }
 
 long corosync_membership_ms(const char *conf)

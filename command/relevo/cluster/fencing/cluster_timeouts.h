@@ -52,6 +52,12 @@ struct cluster_timeouts {
 /* The timeouts for a network and a watchdog timeout, in the cluster of this corosync.conf. */
 struct cluster_timeouts cluster_timeouts(enum network network, long watchdog_s, const char *conf);
 
+/* The same with the sync_timeout that corosync.conf has, to judge a cluster as it is. */
+struct cluster_timeouts configured_timeouts(long watchdog_s, const char *conf);
+
+/* The shortest watchdog timeout that suits this corosync.conf. */
+long least_watchdog_s(const char *conf);
+
 /* From a node's failure to the new membership: token and consensus. */
 long corosync_membership_ms(const char *conf);
 

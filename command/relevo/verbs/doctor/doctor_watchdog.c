@@ -24,7 +24,7 @@ static bool find_timeouts(const struct doctor *doctor, struct cluster_timeouts *
 
 	if (!doctor->facts->watchdog)
 		return false;
-	*ret = cluster_timeouts(NETWORK_UNCHANGED, doctor->facts->watchdog, conf ? conf : "");
+	*ret = configured_timeouts(doctor->facts->watchdog, conf ? conf : "");
 	return true;
 }
 
@@ -82,16 +82,18 @@ void check_watchdog_policy(struct doctor *doctor)
 }
 
 /* sbd distrusts a quorum device that is slower than its watchdog, with disks as well. */
-static void check_qdevice(struct doctor *doctor, const struct cluster_timeouts *right)
+static void check_qdevice(struct doctor *doctor, long watchdog_s)
 {
+	const char *conf = doctor->facts->corosync_conf;
+	struct cluster_timeouts right = cluster_timeouts(NETWORK_UNCHANGED, watchdog_s, conf);
 	long timeout_ms, sync_ms;
 
-	if (!timeouts_read_qdevice(doctor->facts->corosync_conf, &timeout_ms, &sync_ms))
+	if (!timeouts_read_qdevice(conf, &timeout_ms, &sync_ms))
 		return;
-	if (sync_ms / 1000 > right->watchdog_s)
+	if (sync_ms / 1000 > watchdog_s)
 		doctor_find(doctor,
 			"the quorum device's sync_timeout is %ld ms, and sbd's watchdog has only %ld s",
-			sync_ms, right->watchdog_s);
+			sync_ms, watchdog_s);
 	else if (fence_is_diskless(doctor->cib) && timeout_ms * 12 / 10 >= sync_ms)
 		doctor_find(doctor,
 			"qnetd drops a lost host after %ld ms, and the survivor waits only %ld ms for the vote",
@@ -101,17 +103,15 @@ static void check_qdevice(struct doctor *doctor, const struct cluster_timeouts *
 	doctor_advise(doctor,
 		"set timeout: %ld and sync_timeout: %ld in quorum.device of corosync.conf on all hosts, "
 		"run corosync-cfgtool -R, and restart corosync-qdevice on each",
-		right->qdevice_ms, right->qdevice_sync_ms);
+		right.qdevice_ms, right.qdevice_sync_ms);
 }
 
 void check_watchdog_reset(struct doctor *doctor)
 {
-	struct cluster_timeouts right;
-
-	if (!doctor->facts->corosync_conf || !find_timeouts(doctor, &right))
+	if (!doctor->facts->corosync_conf || !doctor->facts->watchdog)
 		return;
 	if (fence_is_diskless(doctor->cib) || doctor->facts->sbd_runs == KNOWN_YES)
-		check_qdevice(doctor, &right);
+		check_qdevice(doctor, doctor->facts->watchdog);
 	if (fence_is_diskless(doctor->cib) &&
 		!watchdog_suits_quorum(doctor->facts->corosync_conf)) {
 		doctor_find(doctor, "two hosts have watchdog fencing and no quorum node or device");
@@ -151,22 +151,21 @@ void check_watchdog_margin(struct doctor *doctor)
 static void check_sync_margin(struct doctor *doctor)
 {
 	const char *conf = doctor->facts->corosync_conf;
-	struct cluster_timeouts right;
-	long timeout_ms, sync_ms;
-	char host[256];
+	long least_ms = cluster_timeouts(NETWORK_UNCHANGED, 0, conf).least_sync_ms;
+	long timeout_ms, sync_ms, seconds = least_watchdog_s(conf);
 
-	if (!find_timeouts(doctor, &right) || !timeouts_read_qdevice(conf, &timeout_ms, &sync_ms) ||
-		sync_ms >= right.least_sync_ms)
+	if (!timeouts_read_qdevice(conf, &timeout_ms, &sync_ms) || sync_ms >= least_ms)
 		return;
 	doctor_find(doctor,
-		"the quorum device's sync_timeout is %ld ms, and with less than %ld ms a cut between two nodes can cost all nodes their quorum",
-		sync_ms, right.least_sync_ms);
-	corosync_conf_get(conf, "quorum.device.net.host", host);
-	if (fence_is_diskless(doctor->cib) && right.qdevice_sync_ms >= right.least_sync_ms)
+		"the quorum device's sync_timeout is %ld ms, and a cut can delay its vote for %ld ms",
+		sync_ms, least_ms);
+	if (fence_is_diskless(doctor->cib))
 		advise_join(doctor);
 	else
 		doctor_advise(doctor,
-			"relevo leave %s (an odd number of nodes needs no quorum device)", host);
+			"give sbd and its disks a watchdog timeout of at least %ld s, and only then "
+			"set sync_timeout: %ld in quorum.device of corosync.conf on all hosts",
+			seconds, seconds * 1000);
 }
 
 void check_watchdog_network(struct doctor *doctor)

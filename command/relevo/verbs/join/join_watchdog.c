@@ -155,7 +155,7 @@ char *join_adjust_corosync_conf(struct join *join, char *conf)
 	if (!state->is_chosen)
 		return conf;
 	if (!seconds)
-		seconds = watchdog_kept_timeout(join->cib);
+		seconds = watchdog_kept_timeout(join->cib, conf);
 	change->timeouts = cluster_timeouts(NETWORK_UNCHANGED, seconds, conf);
 	if (state->was_on && watchdog_needs_quorumd(join->old_conf) &&
 		!watchdog_needs_quorumd(conf))

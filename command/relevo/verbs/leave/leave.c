@@ -502,7 +502,7 @@ static const char *write_corosync_conf(struct leave *leave)
 	if (leave->count == 1 || leave->is_qnetd)
 		conf = corosync_conf_cut(conf, "quorum.device");
 	leave->watchdog.timeouts =
-		cluster_timeouts(NETWORK_UNCHANGED, watchdog_kept_timeout(leave->cib), conf);
+		cluster_timeouts(NETWORK_UNCHANGED, watchdog_kept_timeout(leave->cib, conf), conf);
 	if (leave->watchdog.wanted)
 		conf = watchdog_add_to_corosync(conf, &leave->watchdog.timeouts);
 	return arena_own(corosync_conf_finish(conf));
