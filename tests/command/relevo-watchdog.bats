@@ -171,26 +171,6 @@ except OSError:
 	[[ $output != *stop-sbd* ]] || fail "it stops an sbd that reads poison pills: $output"
 }
 
-@test "with qnetd, the watchdog timeout grows until sync_timeout outlasts a cut" {
-	{
-		printf 'totem {\nversion: 2\n}\nquorum {\nprovider: corosync_votequorum\n'
-		printf 'device {\nmodel: net\nvotes: 1\nnet {\nhost: 192.0.2.9\nalgorithm: ffsplit\n}\n}\n}\nnodelist {\n'
-		printf 'node {\nnodeid: %s\nname: %s\nring0_addr: 192.0.2.%s\n}\n' 1 a 1 2 b 2 3 c 3 4 d 4
-		echo '}'
-	} >/etc/corosync/corosync.conf
-	python3 -B "$TESTS/support/cib.py" empty a b c d >cib.xml
-	CIB_file=cib.xml crm_attribute --name stonith-watchdog-timeout --update 20s
-	CIB_file=cib.xml crm_simulate --xml-file cib.xml --node-up a --node-up b --node-down c --node-up d --quorum true \
-		--simulate --save-output cib.xml >/dev/null
-	for tool in cibadmin crm_mon crm_simulate; do
-		stand_in $tool "CIB_file=$PWD/cib.xml exec /usr/sbin/$tool \"\$@\""
-	done
-	touch off-c
-	# Corosync's default token_coefficient lengthens the token timeout of three nodes.
-	run -0 relevo leave c --print
-	[[ $output == *"sync_timeout: 12000"* && $output == *"SBD_WATCHDOG_TIMEOUT=12 "* ]] || fail "$output"
-}
-
 @test "a last host with a ticket needs no fence device beside its watchdog" {
 	{
 		printf 'totem {\nversion: 2\n}\nquorum {\nprovider: corosync_votequorum\ndevice {\nmodel: net\nvotes: 1\nnet {\nhost: 192.0.2.9\nalgorithm: ffsplit\n}\n}\n}\nnodelist {\n'

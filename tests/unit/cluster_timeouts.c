@@ -15,7 +15,7 @@ static const char lms[] = RING("", QNETD("", "lms"), "");
 
 static bool is_safe(long seconds, const char *conf)
 {
-	struct cluster_timeouts times = cluster_timeouts(NETWORK_UNCHANGED, seconds, conf);
+	struct cluster_timeouts times = diskless_timeouts(seconds, conf);
 
 	return times.qdevice_sync_ms / 1000 <= seconds &&
 	       times.qdevice_ms * 12 / 10 < times.qdevice_sync_ms &&
@@ -43,15 +43,15 @@ static void test_relations(void)
 	same(unsafe, 0, "the relations hold for every watchdog timeout");
 	same(cluster_timeouts(NETWORK_UNCHANGED, 10, ffsplit).wait_s, 20,
 		"Pacemaker waits twice the timeout");
-	same(cluster_timeouts(NETWORK_UNCHANGED, 10, POOL(RING_NODE("3"))).wait_s, 20,
+	same(diskless_timeouts(10, POOL(RING_NODE("3"))).wait_s, 20,
 		"also for three nodes with qnetd");
-	same(cluster_timeouts(NETWORK_UNCHANGED, 10, POOL(RING_NODE("3") RING_NODE("4"))).wait_s,
-		29, "a half first waits for the device");
+	same(diskless_timeouts(10, POOL(RING_NODE("3") RING_NODE("4"))).wait_s, 29,
+		"a half first waits for the device");
 }
 
 static long sync_ms(long seconds, const char *conf)
 {
-	return cluster_timeouts(NETWORK_UNCHANGED, seconds, conf).qdevice_sync_ms;
+	return diskless_timeouts(seconds, conf).qdevice_sync_ms;
 }
 
 static long configured_wait_s(const char *conf, long ms)
@@ -69,7 +69,10 @@ static void test_sync_timeout(void)
 
 	same(sync_ms(10, odd), 10000, "two of three nodes keep the vote through an interruption");
 	same(sync_ms(12, odd), 9600, "a longer watchdog timeout covers the interruption anyway");
-	same(sync_ms(5, odd), 5000, "sbd accepts no more than its watchdog timeout");
+	same(cluster_timeouts(NETWORK_UNCHANGED, 5, odd).qdevice_sync_ms, 4000,
+		"sbd with disks keeps the margin of msgwait");
+	same(least_watchdog_s(RING("token: 90000\n", QNETD("", "ffsplit"), RING_NODE("3"))),
+		WATCHDOG_MOST_S, "the watchdog timeout has a limit");
 	same(sync_ms(10, POOL("")), 8000, "two nodes have relevo-quorumd");
 	same(sync_ms(10, even), 10000, "the winning half of four nodes needs the vote too");
 	same(least_watchdog_s(odd), 10, "the default watchdog timeout suits a pool");

@@ -3,7 +3,6 @@
 #include <stdlib.h>
 
 #include "base/cleanup.h"
-#include "cib/corosync_conf.h"
 #include "command/relevo/cluster/fencing/cluster_timeouts.h"
 #include "command/relevo/cluster/quorum_settings.h"
 #include "command/relevo/verbs/doctor/doctor_facts.h"
@@ -18,7 +17,6 @@
 #define LEVELS  LEVEL("target-pattern='.*'", "1", "watchdog")
 
 static struct doctor_facts facts;
-static char advice[1024]; /* of the finding that finds() has returned */
 
 /* The first finding of all checks of the watchdog; "" if there is none. */
 static const char *finds(const char *options, const char *levels, const char *conf)
@@ -38,7 +36,6 @@ static const char *finds(const char *options, const char *levels, const char *co
 	for (size_t i = 0; i < ARRAY_SIZE(checks); i++)
 		checks[i](&doctor);
 	snprintf(what, sizeof(what), "%s", doctor.count ? doctor.findings[0].what : "");
-	snprintf(advice, sizeof(advice), "%s", doctor.count ? doctor.findings[0].mend : "");
 	return what;
 }
 
@@ -46,7 +43,9 @@ static const char *finds(const char *options, const char *levels, const char *co
 static char *join(long seconds, const char *conf)
 {
 	struct cluster_timeouts times = cluster_timeouts(NETWORK_WAN, seconds, conf);
+	char *fitted = timeouts_write_totem(strdup(conf), &times);
 
+	times = diskless_timeouts(seconds, fitted);
 	facts = (struct doctor_facts){
 		.node = "kvm-1",
 		.watchdog = seconds,
@@ -55,7 +54,7 @@ static char *join(long seconds, const char *conf)
 		.quorumd_runs = KNOWN_YES,
 		.tiebreak_runs = KNOWN_YES,
 	};
-	return watchdog_add_to_corosync(timeouts_write_totem(strdup(conf), &times), &times);
+	return watchdog_add_to_corosync(fitted, &times);
 }
 
 static void test_what_join_writes(const char *conf)
@@ -121,22 +120,21 @@ static void test_older_clusters(void)
 	ok(strstr(finds(OPTIONS LAN, LEVELS, node), "relevo-tiebreak"), "a quorum node needs it");
 }
 
-#define ODD_POOL(totem) RING(totem "token_coefficient: 0\n", QNETD("", "ffsplit"), RING_NODE("3"))
+#define POOL(timeouts, nodes) RING("token_coefficient: 0\n", QNETD(timeouts, "ffsplit"), nodes)
+#define FOUR(sync)            POOL("timeout: 5000\nsync_timeout: " sync "\n", RING_NODE("3") RING_NODE("4"))
+#define WAIT_27               PAIR("stonith-watchdog-timeout", "27s") PAIR("stonith-timeout", "162s") POLICY
 
-static void test_odd_pool(void)
+static void test_pools(void)
 {
-	auto_free char *slow = join(10, ODD_POOL("token: 4000\n"));
-	auto_free char *conf = NULL;
-
-	ok(strstr(finds("", "", slow), "is 10000 ms, and a cut can delay its vote for 12220 ms"),
-		"a long token timeout, and sbd with disks");
-	ok(strstr(advice, "at least 13 s"), "join does not change the timeout of the disks");
-	test_what_join_writes(ODD_POOL(""));
-	conf = corosync_conf_set_number(join(10, ODD_POOL("")), "quorum.device.sync_timeout", 8000);
-	ok(strstr(finds(OPTIONS, LEVELS, conf),
-		   "is 8000 ms, and a cut can delay its vote for 9540 ms"),
+	test_what_join_writes(POOL("", RING_NODE("3")));
+	free(join(10, FOUR("8000")));
+	facts.sbd_start_delay = 51;
+	same_text(finds(WAIT_27, LEVELS, FOUR("8000")),
+		"the quorum device's sync_timeout is 8000 ms, and a cut can delay its vote for 9540 ms",
 		"what relevo join of release 0.38.7 has written");
-	ok(strstr(advice, "relevo join"), "join corrects it");
+	same_text(finds("", "", FOUR("8000")), "", "sbd with disks cannot have a longer one");
+	ok(strstr(finds(WAIT_27, LEVELS, FOUR("10000")), "29 s"),
+		"a longer one needs a longer wait");
 }
 
 static void test_host(const char *conf)
@@ -166,7 +164,7 @@ int main(void)
 
 	test_what_join_writes(qnetd);
 	test_what_join_writes(RING("token: 10000\n", "", RING_NODE("3")));
-	test_odd_pool();
+	test_pools();
 	conf = join(10, qnetd);
 	test_cluster(conf);
 	test_quorum();

@@ -148,11 +148,13 @@ static long stale_quorum_ms(const struct cluster_timeouts *timeouts, const char 
  * before the device has learnt of it, Corosync ignores the device's polls until the next
  * membership, and drops the vote after sync_timeout (votequorum.c). Two nodes have relevo-quorumd.
  */
-static long least_sync_ms(const struct totem_timeouts *totem, const char *conf)
+long least_sync_ms(const char *conf)
 {
+	const struct totem_timeouts totem = read_totem(conf);
+
 	if (!corosync_conf_has_qdevice(conf) || corosync_conf_count(conf) <= 2)
 		return 0;
-	return whole_token_ms(totem) + longest_consensus_ms(totem) + COMMIT_MS;
+	return whole_token_ms(&totem) + longest_consensus_ms(&totem) + COMMIT_MS;
 }
 
 /* Sets the times that depend on sync_timeout. */
@@ -187,14 +189,23 @@ struct cluster_timeouts cluster_timeouts(enum network network, long watchdog_s, 
 	timeouts.changes_totem = memcmp(&timeouts.totem, &old, sizeof(old)) != 0;
 	timeouts.membership_ms = whole_token_ms(&timeouts.totem) + timeouts.totem.consensus_ms;
 	timeouts.pause_ms = tolerated_pause_ms(&timeouts.totem);
-	timeouts.least_sync_ms = least_sync_ms(&timeouts.totem, conf);
 	/* sbd stops feeding the watchdog while sync_timeout is longer than the watchdog timeout. */
 	timeouts.qdevice_sync_ms = watchdog_s * 800;
-	if (timeouts.qdevice_sync_ms < timeouts.least_sync_ms)
-		timeouts.qdevice_sync_ms = watchdog_s * 1000;
 	/* qnetd drops a silent host after 1.2 times this, and the survivor waits sync_timeout. */
 	timeouts.qdevice_ms = watchdog_s * 500;
 	derive_waits(&timeouts, conf);
+	return timeouts;
+}
+
+/* With disks, a longer sync_timeout would use up the margin of the poison pill's msgwait. */
+struct cluster_timeouts diskless_timeouts(long watchdog_s, const char *conf)
+{
+	struct cluster_timeouts timeouts = cluster_timeouts(NETWORK_UNCHANGED, watchdog_s, conf);
+
+	if (timeouts.qdevice_sync_ms < least_sync_ms(conf)) {
+		timeouts.qdevice_sync_ms = watchdog_s * 1000;
+		derive_waits(&timeouts, conf);
+	}
 	return timeouts;
 }
 
@@ -213,9 +224,9 @@ struct cluster_timeouts configured_timeouts(long watchdog_s, const char *conf)
 
 long least_watchdog_s(const char *conf)
 {
-	long sync_ms = cluster_timeouts(NETWORK_UNCHANGED, 0, conf).least_sync_ms;
+	long seconds = larger(WATCHDOG_LEAST_S, (least_sync_ms(conf) + 999) / 1000);
 
-	return larger(WATCHDOG_LEAST_S, (sync_ms + 999) / 1000);
+	return seconds < WATCHDOG_MOST_S ? seconds : WATCHDOG_MOST_S;
 }
 
 long corosync_membership_ms(const char *conf)

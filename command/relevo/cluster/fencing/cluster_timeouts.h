@@ -39,7 +39,6 @@ struct cluster_timeouts {
 	bool changes_totem; /* corosync.conf does not have these values yet */
 	long membership_ms; /* from a node's failure to the new membership */
 	long pause_ms;      /* the longest network pause that keeps the membership */
-	long least_sync_ms; /* with a shorter sync_timeout, a majority can lose quorum; or 0 */
 
 	long watchdog_s;        /* SBD_WATCHDOG_TIMEOUT */
 	long qdevice_ms;        /* quorum.device.timeout */
@@ -52,10 +51,16 @@ struct cluster_timeouts {
 /* The timeouts for a network and a watchdog timeout, in the cluster of this corosync.conf. */
 struct cluster_timeouts cluster_timeouts(enum network network, long watchdog_s, const char *conf);
 
+/* The same for watchdog fencing, with a sync_timeout that reaches least_sync_ms() if it can. */
+struct cluster_timeouts diskless_timeouts(long watchdog_s, const char *conf);
+
 /* The same with the sync_timeout that corosync.conf has, to judge a cluster as it is. */
 struct cluster_timeouts configured_timeouts(long watchdog_s, const char *conf);
 
-/* The shortest watchdog timeout that suits this corosync.conf. */
+/* With a shorter sync_timeout, a cut can cost the majority its quorum. 0 if it cannot. */
+long least_sync_ms(const char *conf);
+
+/* The shortest watchdog timeout that allows such a sync_timeout, up to WATCHDOG_MOST_S. */
 long least_watchdog_s(const char *conf);
 
 /* From a node's failure to the new membership: token and consensus. */

@@ -20,15 +20,13 @@ long watchdog_pending(const xmlNode *cib)
 	return seconds;
 }
 
-long watchdog_kept_timeout(const xmlNode *cib, const char *conf)
+long watchdog_kept_timeout(const xmlNode *cib)
 {
-	long seconds = watchdog_pending(cib), least_s = WATCHDOG_LEAST_S;
+	long seconds = watchdog_pending(cib);
 
-	if (seconds <= 0) { /* an interrupted change keeps the timeout that it has chosen */
-		least_s = least_watchdog_s(conf);
-		seconds = fence_watchdog_wait(cib) != 0 ? sbd_config_watchdog() : 0;
-	}
-	return seconds > least_s ? seconds : least_s;
+	if (seconds <= 0 && fence_watchdog_wait(cib) != 0)
+		seconds = sbd_config_watchdog();
+	return seconds > WATCHDOG_LEAST_S ? seconds : WATCHDOG_LEAST_S;
 }
 
 enum network watchdog_kept_network(const xmlNode *cib)

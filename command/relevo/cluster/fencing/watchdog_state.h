@@ -15,8 +15,8 @@
  */
 long watchdog_pending(const xmlNode *cib);
 
-/* The timeout that a cluster with watchdog fencing has after a change to this corosync.conf. */
-long watchdog_kept_timeout(const xmlNode *cib, const char *conf);
+/* The timeout that a cluster with watchdog fencing keeps across a change. */
+long watchdog_kept_timeout(const xmlNode *cib);
 
 /* The timeouts that watchdog fencing needs: those for a WAN, unless --network=lan was chosen. */
 enum network watchdog_kept_network(const xmlNode *cib);

@@ -148,34 +148,19 @@ void check_watchdog_margin(struct doctor *doctor)
 	}
 }
 
-static void check_sync_margin(struct doctor *doctor)
-{
-	const char *conf = doctor->facts->corosync_conf;
-	long least_ms = cluster_timeouts(NETWORK_UNCHANGED, 0, conf).least_sync_ms;
-	long timeout_ms, sync_ms, seconds = least_watchdog_s(conf);
-
-	if (!timeouts_read_qdevice(conf, &timeout_ms, &sync_ms) || sync_ms >= least_ms)
-		return;
-	doctor_find(doctor,
-		"the quorum device's sync_timeout is %ld ms, and a cut can delay its vote for %ld ms",
-		sync_ms, least_ms);
-	if (fence_is_diskless(doctor->cib))
-		advise_join(doctor);
-	else
-		doctor_advise(doctor,
-			"give sbd and its disks a watchdog timeout of at least %ld s, and only then "
-			"set sync_timeout: %ld in quorum.device of corosync.conf on all hosts",
-			seconds, seconds * 1000);
-}
-
 void check_watchdog_network(struct doctor *doctor)
 {
 	const char *conf = doctor->facts->corosync_conf;
+	long timeout_ms, sync_ms;
 
-	if (conf && (fence_is_diskless(doctor->cib) || doctor->facts->sbd_runs == KNOWN_YES))
-		check_sync_margin(doctor);
 	if (!conf || !fence_is_diskless(doctor->cib))
 		return;
+	if (timeouts_read_qdevice(conf, &timeout_ms, &sync_ms) && sync_ms < least_sync_ms(conf)) {
+		doctor_find(doctor,
+			"the quorum device's sync_timeout is %ld ms, and a cut can delay its vote for %ld ms",
+			sync_ms, least_sync_ms(conf));
+		advise_join(doctor);
+	}
 	if (cluster_timeouts(watchdog_kept_network(doctor->cib), 0, conf).changes_totem) {
 		doctor_find(doctor,
 			"with these Corosync timeouts, a network pause of more than %ld ms can reset all hosts",

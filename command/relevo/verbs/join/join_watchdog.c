@@ -136,27 +136,35 @@ enum exit_code join_choose_watchdog(struct join *join)
 	return EXIT_OK;
 }
 
+/* An interrupted change keeps the timeout that it has chosen. */
+static long choose_timeout(const struct join *join, const char *conf)
+{
+	long kept_s = watchdog_kept_timeout(join->cib), least_s = least_watchdog_s(conf);
+
+	if (join_options.watchdog_timeout)
+		return join_options.watchdog_timeout / 1000;
+	return watchdog_pending(join->cib) > 0 || kept_s > least_s ? kept_s : least_s;
+}
+
 char *join_adjust_corosync_conf(struct join *join, char *conf)
 {
 	struct join_watchdog *state = &join->watchdog;
 	struct watchdog_change *change = &state->change;
 	auto_free char *before = strdup(conf);
-	long seconds = join_options.watchdog_timeout / 1000;
 
 	state->is_chosen =
 		state->is_chosen || (state->was_on && (join->changes_votes || join->is_resumed));
 	conf = join_fit_network(join, conf);
 	if (uses_sbd_disks(join) && join->changes_votes) {
-		seconds = join_options.disk ? SBD_DEFAULT_S : sbd_config_watchdog();
+		long seconds = join_options.disk ? SBD_DEFAULT_S : sbd_config_watchdog();
+
 		change->timeouts = cluster_timeouts(
 			NETWORK_UNCHANGED, seconds ? seconds : SBD_DEFAULT_S, conf);
 		return timeouts_write_qdevice(conf, &change->timeouts);
 	}
 	if (!state->is_chosen)
 		return conf;
-	if (!seconds)
-		seconds = watchdog_kept_timeout(join->cib, conf);
-	change->timeouts = cluster_timeouts(NETWORK_UNCHANGED, seconds, conf);
+	change->timeouts = diskless_timeouts(choose_timeout(join, conf), conf);
 	if (state->was_on && watchdog_needs_quorumd(join->old_conf) &&
 		!watchdog_needs_quorumd(conf))
 		conf = corosync_conf_set(conf, "quorum.wait_for_all", NULL);

@@ -501,8 +501,7 @@ static const char *write_corosync_conf(struct leave *leave)
 		conf = corosync_conf_remove_number(conf, leave->corosync_node.number);
 	if (leave->count == 1 || leave->is_qnetd)
 		conf = corosync_conf_cut(conf, "quorum.device");
-	leave->watchdog.timeouts =
-		cluster_timeouts(NETWORK_UNCHANGED, watchdog_kept_timeout(leave->cib, conf), conf);
+	leave->watchdog.timeouts = diskless_timeouts(watchdog_kept_timeout(leave->cib), conf);
 	if (leave->watchdog.wanted)
 		conf = watchdog_add_to_corosync(conf, &leave->watchdog.timeouts);
 	return arena_own(corosync_conf_finish(conf));
