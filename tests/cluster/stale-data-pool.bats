@@ -122,6 +122,19 @@ has_sync_timeout() { # MILLISECONDS
 	[ ! -s "$STATE/ends" ]
 }
 
+@test "a new qnetd replaces a lost one, also for the host that the command does not name" {
+	on "$C" sh -ec 'systemctl stop corosync-qnetd; rm -r /etc/corosync/qnetd/nssdb' </dev/null
+	for node in "$A" "$B" $D; do
+		on "$node" sed -i "s/\bhost: .*/host: $NETWORK.99/" /etc/corosync/corosync.conf </dev/null
+	done
+	on "$A" corosync-cfgtool -R </dev/null
+	on "$A" relevo join "$B" --vote="qnetd:$C" --yes "$SLOW" </dev/null
+	on $D corosync-quorumtool -s </dev/null | grep ' A,V,.*(local)'
+	run -1 on $D grep -w "$NETWORK.99" /etc/corosync/corosync.conf
+	until_true 20 is_complete
+	[ ! -s "$STATE/ends" ]
+}
+
 @test "after a cut between two hosts, the excluded one is reset before its service starts elsewhere" {
 	cut_resets_in_time
 }

@@ -199,6 +199,44 @@ migration_addresses() {
 	done
 }
 
+# kvm-03 is the third node of the running cluster, whose qnetd is at 192.0.2.9.
+running_with_three() { # ATTRIBUTES OF ITS node_state
+	running "$NODE" 'device {\nmodel: net\nvotes: 1\nnet {\nhost: 192.0.2.9\nalgorithm: ffsplit\n}\n}'
+	sed -i "s/^nodelist {/&\nnode {\n${NODE//N/3}\n}/" $CONF
+	sed -i -e 's|</nodes>|<node id="3" uname="kvm-03"/>&|' \
+		-e "s|</status>|<node_state id='3' uname='kvm-03' $1/>&|" cib.xml
+	sed -i 's/\[ $n = 2 -a/[ $n != 4 -a/' bin/ssh
+}
+
+ONLINE="in_ccm='true' crmd='online' join='member' expected='member'"
+
+@test "qnetd moves for all nodes, or for none" {
+	running_with_three "$ONLINE"
+	# Any option for the watchdog would involve all nodes anyway.
+	move=(relevo join kvm-02 --vote=qnetd:kvm-04 --print)
+	"${move[@]}" >plan
+	for step in relevo_install_corosync_conf 'systemctl restart corosync-qdevice'; do
+		hosts=$(awk -v step="$step" '/^# on / { hosts = $0 } $0 == step { print hosts }' plan)
+		[ "$hosts" = '# on kvm-01, kvm-02 and kvm-03' ] || fail "$step: $hosts"
+	done
+	running_with_three "in_ccm='false' crmd='offline' join='down' expected='down'"
+	run -2 "${move[@]}"
+	[[ $output == *"'kvm-03' is off"* && ${#lines[@]} = 1 ]] || fail "$output"
+	sed -i 's/192.0.2.9/192.0.2.4/' $CONF
+	"${move[@]}" >plan
+}
+
+@test "with qnetd, the watchdog timeout grows until sync_timeout outlasts a cut" {
+	running_with_three "$ONLINE"
+	stand_in sbd 'exit 0'
+	stand_in modprobe 'exit 0'
+	# Corosync's default token_coefficient lengthens the token timeout of three nodes.
+	run -0 relevo join kvm-02 --vote=qnetd:kvm-04 --watchdog --print
+	[[ $output == *"sync_timeout: 12000"* && $output == *"SBD_WATCHDOG_TIMEOUT=12 "* ]] || fail "$output"
+	run -0 relevo join kvm-02 --vote=qnetd:kvm-04 --watchdog-timeout=10s --print
+	[[ $output == *"sync_timeout: 10000"* && $output == *"SBD_WATCHDOG_TIMEOUT=10 "* ]] || fail "$output"
+}
+
 @test "the user of a BMC reaches the agent and the CIB whole" {
 	stand_in fence_ipmi "cat >$PWD/asked"
 	(umask 077 && echo pass-w0rd >password)

@@ -246,10 +246,19 @@ static void mark_as_member(struct join_host *host, const struct corosync_node *m
 	host->was_member = true;
 }
 
-/* Adds the existing nodes. Nodes that were not named matter only if the configuration changes. */
+static bool is_online(const struct join *join, const char *name)
+{
+	return join->status && status_find_node(join->status, name).online;
+}
+
+/*
+ * Adds the existing nodes. Nodes that were not named matter only if the configuration changes.
+ * Whether qnetd moves, or needs new certificates, is known only when its host has answered.
+ */
 static enum exit_code add_existing_nodes(struct join *join)
 {
 	bool had_qdevice = join->members && corosync_conf_has_qdevice(join->old_conf), grows;
+	bool needs_all, may_change_qnetd = join->by_qnetd && is_online(join, join->joining->name);
 
 	corosync_nodes_name(join->member, join->members, join->document);
 	for (int i = 0; i < join->members; i++) {
@@ -267,16 +276,18 @@ static enum exit_code add_existing_nodes(struct join *join)
 	join->has_qnetd = join->by_qnetd || had_qdevice;
 	grows = join->is_resumed || (join->by_qnetd && !had_qdevice) ||
 		join_count_nodes(join) > join->members;
-	if (!grows && !join->watchdog.is_chosen && !join_options.network && !join->changes_network)
-		return EXIT_OK;
+	needs_all =
+		grows || join->watchdog.is_chosen || join_options.network || join->changes_network;
 	for (int i = 0; i < join->members; i++) {
+		const char *name = join->member[i].name;
 		struct join_host *host;
 
-		if (join_find_host(join, join->member[i].name))
+		if (join_find_host(join, name) ||
+			!(needs_all || (may_change_qnetd && is_online(join, name))))
 			continue;
-		host = add_host(join, join->member[i].name);
-		host->runs_guests =
-			grows; /* a change of the watchdog alone sets up nothing for VMs */
+		host = add_host(join, name);
+		/* A change of the watchdog alone sets up nothing for VMs. */
+		host->runs_guests = grows || may_change_qnetd;
 		mark_as_member(host, &join->member[i]);
 	}
 	return EXIT_OK;
