@@ -214,11 +214,21 @@ ONLINE="in_ccm='true' crmd='online' join='member' expected='member'"
 	running_with_three "$ONLINE"
 	# Any option for the watchdog would involve all nodes anyway.
 	move=(relevo join kvm-02 --vote=qnetd:kvm-04 --print)
-	"${move[@]}" >plan
-	for step in relevo_install_corosync_conf 'systemctl restart corosync-qdevice'; do
-		hosts=$(awk -v step="$step" '/^# on / { hosts = $0 } $0 == step { print hosts }' plan)
-		[ "$hosts" = '# on kvm-01, kvm-02 and kvm-03' ] || fail "$step: $hosts"
-	done
+	moves_all() {
+		"${move[@]}" >plan
+		for step in relevo_install_corosync_conf relevo_start_qdevice; do
+			hosts=$(awk -v step="$step" '/^# on / { hosts = $0 } $0 == step { print hosts }' plan)
+			[ "$hosts" = '# on kvm-01, kvm-02 and kvm-03' ] || fail "$step: $hosts"
+		done
+	}
+	moves_all
+	run -2 relevo join kvm-02 --vote=qnetd:kvm-03 --print
+	[[ $output == *"'kvm-03' is a node"* ]] || fail "$output"
+	# An earlier release has left kvm-03 with the old qnetd.
+	cp $CONF old.conf
+	sed -i 's/192.0.2.9/192.0.2.4/' $CONF
+	sed -i "s|export SSH_CONNECTION|[ \$n != 3 ] \|\| mount --bind $PWD/old.conf $CONF; &|" bin/ssh
+	moves_all
 	running_with_three "in_ccm='false' crmd='offline' join='down' expected='down'"
 	run -2 "${move[@]}"
 	[[ $output == *"'kvm-03' is off"* && ${#lines[@]} = 1 ]] || fail "$output"

@@ -449,6 +449,20 @@ corosync.create_configuration(ringXaddr=[\"$NETWORK.1\"], mcastport=[5405], tran
 }
 
 # bats test_tags=night
+@test "join restarts a corosync-qdevice that has the vote, but not from the address in corosync.conf" {
+	for address in c $NETWORK.3; do
+		for node in a b; do
+			lab run $node sed -i "s/\\bhost: .*/host: $address/" /etc/corosync/corosync.conf
+		done
+		lab run a corosync-cfgtool -R
+		lab run a sh -c "relevo $(sockets)"
+		for node in a b; do
+			lab run $node corosync-qdevice-tool -s | grep -P "^QNetd host:\\s+$address:5403\$"
+		done
+	done
+}
+
+# bats test_tags=night
 @test "a host leaves that ring, also the one that has no name there, and comes again under another name" {
 	lab run a crm_standby --update on
 	until_true 30 lab run b sh -c 'crm_mon -1 | grep -q "work.*Started b"'

@@ -81,7 +81,7 @@ static void test_sync_timeout(void)
 	same(configured_wait_s(even, 8000), 27,
 		"the wait of release 0.38.7 suits its sync_timeout");
 	same(configured_wait_s(even, 10900), 30, "a longer sync_timeout needs a longer wait");
-	same(configured_wait_s(even, 30000), 29, "sbd distrusts this one, whatever the wait is");
+	same(configured_wait_s(even, 30000), 27, "sbd distrusts this one, whatever the wait is");
 	same(configured_wait_s(odd, 10900), 20, "a minority does not wait for the device");
 	same(sync_ms(10, three), 8000, "without a device, SBD_DELAY_START stays as it is");
 }

@@ -173,9 +173,13 @@ relevo_restore_device_vote() (
 	relevo_await_device_vote
 )
 
-# A daemon without the vote may have an old certificate.
+# A daemon without the vote may have an old certificate. It reads qnetd's address only when it starts.
 relevo_start_qdevice() (
-	relevo_has_device_vote || systemctl restart corosync-qdevice
+	wanted=$(timeout 3 corosync-cmapctl -g quorum.device.net.host | sed 's/.* = //')
+	used=$(timeout 3 corosync-qdevice-tool -s 2>/dev/null | sed -n 's/^QNetd host:[[:blank:]]*\(.*\):[0-9]*$/\1/p')
+	if [ "$used" != "$wanted" ] || ! relevo_has_device_vote; then
+		systemctl restart corosync-qdevice
+	fi
 )
 
 # Corosync drops the device's vote if corosync-qdevice stalls, and spins at real-time priority while it

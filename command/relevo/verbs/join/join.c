@@ -268,6 +268,10 @@ static enum exit_code add_existing_nodes(struct join *join)
 			return cli_error(0,
 				"give each node there a name and a nodeid, on all hosts",
 				"nothing was done: '" COROSYNC_CONF "' does not name its nodes");
+		if (host && !host->is_node)
+			return cli_error(0, "use a host outside the cluster, or first relevo leave",
+				"nothing was done: '%s' is a node, and cannot run the cluster's qnetd",
+				host->name);
 		if (host)
 			mark_as_member(host, &join->member[i]);
 	}
@@ -286,8 +290,8 @@ static enum exit_code add_existing_nodes(struct join *join)
 			!(needs_all || (may_change_qnetd && is_online(join, name))))
 			continue;
 		host = add_host(join, name);
-		/* A change of the watchdog alone sets up nothing for VMs. */
-		host->runs_guests = grows || may_change_qnetd;
+		/* A change of the watchdog or of qnetd alone sets up nothing for VMs. */
+		host->runs_guests = grows;
 		mark_as_member(host, &join->member[i]);
 	}
 	return EXIT_OK;
@@ -625,7 +629,7 @@ static enum exit_code add_named_hosts(struct join *join, char *const names[])
 	}
 	if (!vote)
 		return EXIT_OK;
-	vote = join->by_qnetd ? vote : spell_member(join, vote);
+	vote = spell_member(join, vote);
 	if (check_new_name(join, vote) != EXIT_OK)
 		return EXIT_REFUSED;
 	join->quorum_host = add_host(join, vote);

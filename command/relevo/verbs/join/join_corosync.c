@@ -170,7 +170,7 @@ enum exit_code join_write_corosync_conf(struct join *join)
 	/* Nodes with different quorum devices could form two partitions that both have quorum. */
 	for (int i = 0; i < join->members && join->changes_votes; i++)
 		if (!join_find_host(join, join->member[i].name))
-			return cli_error(0, "start it, or remove it with relevo leave",
+			return cli_error(0, "start it first",
 				"nothing was done: '%s' is off, and would keep the old quorum device",
 				join->member[i].name);
 	text = join_adjust_corosync_conf(join, text);

@@ -89,12 +89,23 @@ static enum exit_code check_name_is_free(const struct join *join, const char *co
 		join->quorum_host->name, name);
 }
 
+static bool uses_other_qnetd(const struct join *join, const struct join_host *node)
+{
+	char host[256];
+
+	return node->was_member && !node->is_new &&
+	       corosync_conf_get(reply_text(node->reply, "ring"), "quorum.device.net.host", host) &&
+	       !is_qnetd_host(join->quorum_host, host);
+}
+
 enum exit_code join_configure_qdevice(const struct join *join, char **conf, bool *ret_changed)
 {
 	char host[256];
 	bool has_device = corosync_conf_get(*conf, "quorum.device.net.host", host);
 
 	*ret_changed = !has_device || !is_qnetd_host(join->quorum_host, host);
+	for (int i = 0; i < join->count; i++)
+		*ret_changed |= uses_other_qnetd(join, &join->host[i]);
 	if (!*ret_changed)
 		return EXIT_OK;
 	/* An alias of the host may be in the file. Then qnetd lists this very cluster. */
@@ -139,9 +150,6 @@ void join_plan_qdevice(struct join *join)
 	struct plan_step *step = plan_add_step(&join->plan, join_names(join, JOIN_NODES),
 		"systemctl enable --quiet corosync-qdevice");
 
-	if (join->by_qnetd && join->changes_votes)
-		shell_add(&step->run, "systemctl restart corosync-qdevice");
-	else
-		shell_add(&step->run, "relevo_start_qdevice");
+	shell_add(&step->run, "relevo_start_qdevice");
 	shell_add(&step->run, "relevo_prioritize_qdevice");
 }
