@@ -216,8 +216,11 @@ relevo_qnetd_is_ready() (
 
 # Makes qnetd require TLS, but does not restart it while it serves another cluster.
 relevo_qnetd_set_up() (
-	[ -e /etc/corosync/qnetd/nssdb/qnetd-cacert.crt ] || corosync-qnetd-certutil -i
+	database=/etc/corosync/qnetd/nssdb
+	[ -e $database/qnetd-cacert.crt ] || corosync-qnetd-certutil -i -G
 	! corosync-qnetd-tool -l 2>/dev/null | grep -q Cluster || exit 0
+	# Debian runs qnetd in this group, but only its package gives the group access to a new database.
+	chgrp coroqnetd $database $database/cert9.db $database/key4.db 2>/dev/null || :
 	echo 'COROSYNC_QNETD_OPTIONS="-s req"' >>"$(relevo_qnetd_options_file)"
 	systemctl enable --quiet corosync-qnetd
 	systemctl restart corosync-qnetd
