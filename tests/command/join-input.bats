@@ -216,7 +216,7 @@ ONLINE="in_ccm='true' crmd='online' join='member' expected='member'"
 	move=(relevo join kvm-02 --vote=qnetd:kvm-04 --print)
 	moves_all() {
 		"${move[@]}" >plan
-		for step in relevo_install_corosync_conf relevo_start_qdevice; do
+		for step in relevo_install_corosync_conf 'systemctl restart corosync-qdevice'; do
 			hosts=$(awk -v step="$step" '/^# on / { hosts = $0 } $0 == step { print hosts }' plan)
 			[ "$hosts" = '# on kvm-01, kvm-02 and kvm-03' ] || fail "$step: $hosts"
 		done
@@ -229,11 +229,29 @@ ONLINE="in_ccm='true' crmd='online' join='member' expected='member'"
 	sed -i 's/192.0.2.9/192.0.2.4/' $CONF
 	sed -i "s|export SSH_CONNECTION|[ \$n != 3 ] \|\| mount --bind $PWD/old.conf $CONF; &|" bin/ssh
 	moves_all
+	# All files are new, but the daemons may not be. Only a plan with all nodes restarts one that has the vote.
+	cp $CONF old.conf
+	"${move[@]}" | grep -x 'relevo_start_qdevice 192.0.2.4'
+	relevo join kvm-02 --print | grep -x relevo_start_qdevice
+}
+
+@test "qnetd moves without a node only if that restores quorum" {
 	running_with_three "in_ccm='false' crmd='offline' join='down' expected='down'"
+	stand_in crm_node 'if [ "$1" = --quorum ]; then cat '"$PWD"'/quorum; else uname -n; fi'
+	move=(relevo join kvm-02 --vote=qnetd:kvm-04 --print)
+	echo 1 >quorum
 	run -2 "${move[@]}"
 	[[ $output == *"'kvm-03' is off"* && ${#lines[@]} = 1 ]] || fail "$output"
+	echo 0 >quorum
+	run -0 "${move[@]}"
+	[[ $output == *"warning: 'kvm-03' is off"* ]] || fail "$output"
+	# With lms, the old qnetd would give quorum to one node.
+	sed -i s/ffsplit/lms/ $CONF
+	run -2 "${move[@]}"
+	# Without a move, the command is not refused.
 	sed -i 's/192.0.2.9/192.0.2.4/' $CONF
-	"${move[@]}" >plan
+	run -0 "${move[@]}"
+	[[ $output == *"warning: 'kvm-03' is off"* ]] || fail "$output"
 }
 
 @test "with qnetd, the watchdog timeout grows until sync_timeout outlasts a cut" {

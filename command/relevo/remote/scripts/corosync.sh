@@ -173,11 +173,11 @@ relevo_restore_device_vote() (
 	relevo_await_device_vote
 )
 
-# A daemon without the vote may have an old certificate. It reads qnetd's address only when it starts.
+# A daemon without the vote may have an old certificate. It reads qnetd's address only when it
+# starts, so it is also restarted if that differs from the optional argument.
 relevo_start_qdevice() (
-	wanted=$(timeout 3 corosync-cmapctl -g quorum.device.net.host | sed 's/.* = //')
 	used=$(timeout 3 corosync-qdevice-tool -s 2>/dev/null | sed -n 's/^QNetd host:[[:blank:]]*\(.*\):[0-9]*$/\1/p')
-	if [ "$used" != "$wanted" ] || ! relevo_has_device_vote; then
+	if [ "$used" != "${1-$used}" ] || ! relevo_has_device_vote; then
 		systemctl restart corosync-qdevice
 	fi
 )

@@ -167,12 +167,8 @@ enum exit_code join_write_corosync_conf(struct join *join)
 		return cli_error(0,
 			arena_printf("first relevo join %s, then with --vote", join->joining->name),
 			"nothing was done: only one vote can be added at a time");
-	/* Nodes with different quorum devices could form two partitions that both have quorum. */
-	for (int i = 0; i < join->members && join->changes_votes; i++)
-		if (!join_find_host(join, join->member[i].name))
-			return cli_error(0, "start it first",
-				"nothing was done: '%s' is off, and would keep the old quorum device",
-				join->member[i].name);
+	if (join->by_qnetd && join_check_absent_nodes(join) != EXIT_OK)
+		return EXIT_REFUSED;
 	text = join_adjust_corosync_conf(join, text);
 	if (join->changes_network &&
 		!join->added.count) /* so that a plain relevo join resumes the change */

@@ -6,7 +6,9 @@
 #include <stdint.h>
 
 #include "cib/corosync_conf.h"
+#include "cib/quorum_guard.h"
 #include "cli/common.h"
+#include "cluster/cluster_tools.h"
 #include "net/prefix.h"
 #include "remote/plan.h"
 #include "remote/reply.h"
@@ -125,6 +127,37 @@ enum exit_code join_configure_qdevice(const struct join *join, char **conf, bool
 	return EXIT_OK;
 }
 
+static struct words list_absent_nodes(const struct join *join)
+{
+	struct words absent = { 0 };
+
+	for (int i = 0; i < join->members; i++)
+		if (!join_find_host(join, join->member[i].name))
+			words_add(&absent, join->member[i].name);
+	return absent;
+}
+
+enum exit_code join_check_absent_nodes(const struct join *join)
+{
+	const struct words absent = list_absent_nodes(join);
+	char why[REASON_MAX];
+
+	if (!absent.count || join->is_replacement)
+		return EXIT_OK;
+	/* A minority of an odd number of nodes gets no quorum from the old device. */
+	if (join->changes_votes &&
+		(2 * absent.count > join->members || guard_can_be_contested(join->old_conf) ||
+			cluster_check_quorum(why) != -ENOLINK))
+		return cli_error(0, "start it first",
+			"nothing was done: '%s' is off, and would keep the old quorum device",
+			absent.word[0]);
+	for (int i = 0; i < absent.count; i++)
+		cli_report("warning",
+			"'%s' is off, and keeps its settings for qnetd (when it is back, run: relevo join %s --vote=%s)",
+			absent.word[i], absent.word[i], join_options.vote);
+	return EXIT_OK;
+}
+
 /* qnetd knows a cluster by its certificate. Other clusters may use the same qnetd. */
 void join_plan_qnetd(struct join *join)
 {
@@ -149,7 +182,16 @@ void join_plan_qdevice(struct join *join)
 {
 	struct plan_step *step = plan_add_step(&join->plan, join_names(join, JOIN_NODES),
 		"systemctl enable --quiet corosync-qdevice");
+	bool has_all_votes = !list_absent_nodes(join).count && !*join_names(join, JOIN_NEW);
+	char address[256];
 
-	shell_add(&step->run, "relevo_start_qdevice");
+	/* An interrupted move may have left daemons with the old address. All of them follow, or
+	 * none. */
+	if (join->by_qnetd && join->changes_votes)
+		shell_add(&step->run, "systemctl restart corosync-qdevice");
+	else if (has_all_votes && corosync_conf_get(join->conf, "quorum.device.net.host", address))
+		shell_add(&step->run, "relevo_start_qdevice %s", address);
+	else
+		shell_add(&step->run, "relevo_start_qdevice");
 	shell_add(&step->run, "relevo_prioritize_qdevice");
 }

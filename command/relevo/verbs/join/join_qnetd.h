@@ -15,6 +15,12 @@ const char *join_choose_cluster_name(const struct join *join);
  */
 enum exit_code join_configure_qdevice(const struct join *join, char **conf, bool *ret_changed);
 
+/*
+ * Nodes with different quorum devices could form two partitions that both have quorum. So qnetd
+ * moves without a node only if that restores quorum, and the absent nodes cannot gain it.
+ */
+enum exit_code join_check_absent_nodes(const struct join *join);
+
 /* The steps that set up qnetd and get the cluster's certificate. */
 void join_plan_qnetd(struct join *join);
 
