@@ -237,12 +237,10 @@ ONLINE="in_ccm='true' crmd='online' join='member' expected='member'"
 
 @test "qnetd moves without a node only if that restores quorum" {
 	running_with_three "in_ccm='false' crmd='offline' join='down' expected='down'"
-	stand_in crm_node 'if [ "$1" = --quorum ]; then cat '"$PWD"'/quorum; else uname -n; fi'
 	move=(relevo join kvm-02 --vote=qnetd:kvm-04 --print)
-	echo 1 >quorum
 	run -2 "${move[@]}"
 	[[ $output == *"'kvm-03' is off"* && ${#lines[@]} = 1 ]] || fail "$output"
-	echo 0 >quorum
+	sed -i 's/have-quorum="1"/have-quorum="0"/' cib.xml
 	run -0 "${move[@]}"
 	[[ $output == *"warning: 'kvm-03' is off"* ]] || fail "$output"
 	# With lms, the old qnetd would give quorum to one node.

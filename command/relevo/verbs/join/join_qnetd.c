@@ -8,7 +8,7 @@
 #include "cib/corosync_conf.h"
 #include "cib/quorum_guard.h"
 #include "cli/common.h"
-#include "cluster/cluster_tools.h"
+#include "cluster/cluster_state.h"
 #include "net/prefix.h"
 #include "remote/plan.h"
 #include "remote/reply.h"
@@ -140,15 +140,16 @@ static struct words list_absent_nodes(const struct join *join)
 enum exit_code join_check_absent_nodes(const struct join *join)
 {
 	const struct words absent = list_absent_nodes(join);
-	char why[REASON_MAX];
 
-	if (!absent.count || join->is_replacement)
+	if (!absent.count || !join->cib || join->is_replacement)
 		return EXIT_OK;
 	/* A minority of an odd number of nodes gets no quorum from the old device. */
 	if (join->changes_votes &&
 		(2 * absent.count > join->members || guard_can_be_contested(join->old_conf) ||
-			cluster_check_quorum(why) != -ENOLINK))
-		return cli_error(0, "start it first",
+			cluster_is_quorate(join->cib)))
+		return cli_error(0,
+			arena_printf("start it, or first replace it with relevo join %s",
+				absent.word[0]),
 			"nothing was done: '%s' is off, and would keep the old quorum device",
 			absent.word[0]);
 	for (int i = 0; i < absent.count; i++)
