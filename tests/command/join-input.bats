@@ -240,6 +240,7 @@ ONLINE="in_ccm='true' crmd='online' join='member' expected='member'"
 	move=(relevo join kvm-02 --vote=qnetd:kvm-04 --print)
 	run -2 "${move[@]}"
 	[[ $output == *"'kvm-03' is off"* && ${#lines[@]} = 1 ]] || fail "$output"
+	refused "only one vote can be added at a time" kvm-03 --vote=qnetd:kvm-04
 	sed -i 's/have-quorum="1"/have-quorum="0"/' cib.xml
 	run -0 "${move[@]}"
 	[[ $output == *"warning: 'kvm-03' is off"* ]] || fail "$output"

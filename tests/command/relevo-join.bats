@@ -367,7 +367,7 @@ policy() {
 	make_host b
 	run -2 lab run b relevo join $NETWORK.1 --yes # from the host that is empty: the cluster would be lost
 	[[ $output == *"is in a cluster of its own"*"run it there"* ]] || fail "$output"
-	refused "only one vote can be added at a time" join b --vote=qnetd:c --yes
+	refused "is a node, and cannot run" join b --vote=qnetd:c --yes
 	for machine in none pc; do # the first is how libvirtd asks what qemu can do
 		lab run b qemu-system-x86_64 -S -nodefaults -display none -machine $machine,accel=tcg -daemonize \
 			-pidfile /run/$machine.pid </dev/null 3>&-
