@@ -20,7 +20,7 @@ static bool is_safe(long seconds, const char *conf)
 	return times.qdevice_sync_ms / 1000 <= seconds &&
 	       times.qdevice_ms * 12 / 10 < times.qdevice_sync_ms &&
 	       /* With an odd number of nodes, relevo-tiebreak does not wait for the device. */
-	       (corosync_conf_count(conf) % 2 ||
+	       ((corosync_conf_count(conf) % 2 && corosync_conf_has_qdevice(conf)) ||
 		       times.wait_s * 1000 > times.qdevice_sync_ms + seconds * 1000) &&
 	       (corosync_conf_count(conf) == 2 ||
 		       times.wait_s * 1000 > times.totem.consensus_ms + 5000 + seconds * 1000) &&
