@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # relevo: finds the programs, builds everything under build/, tests, demo, install.
 
-VERSION := 0.38.8
+VERSION := 0.38.9
 B       ?= build
 PREFIX  ?= /usr
 DESTDIR ?=
@@ -78,6 +78,7 @@ scripts := $(patsubst lib/scripts/%.sh,$(B)/helpers/%,$(wildcard lib/scripts/*.s
 shared  := $(wildcard lib/prometheus/*)
 rules   := lib/udev/62-relevo.rules
 hook    := lib/initramfs/relevo
+qdevice_drop_in := lib/systemd/relevo-await-peers.conf
 # Each program's own parts, in the folder of its name, and the rooms of lib/.
 parts   := $(filter-out lib/helpers/helper_%,$(wildcard agents/*/*.c fence/fence_*/*.c fence/*/*/*.c \
 	command/*/*/*.c command/*/*/*/*.c lib/*/*.c lib/helpers/*/*.c))
@@ -273,11 +274,12 @@ define install_agents
 	for folder in $(units_d); do \
 		install -D -m 644 lib/systemd/relevo.conf "$(DESTDIR)$$folder/relevo.conf"; done
 	$(call install_units,$(filter-out $(command_services),$(services)))
+	$(call install_edited,$(qdevice_drop_in),$(PREFIX)/lib/systemd/system/corosync-qdevice.service.d,644,$(to_libexec))
 	$(call install_edited,$(rules),$(PREFIX)/lib/udev/rules.d,644,$(to_libexec))
 	$(call install_edited,$(hook),$(PREFIX)/share/initramfs-tools/hooks,755,s|/usr/lib/|$(PREFIX)/lib/|; $(to_libexec))
 endef
 
-install install-agents: lib/systemd/relevo.conf $(services) $(rules) $(hook)
+install install-agents: lib/systemd/relevo.conf $(qdevice_drop_in) $(services) $(rules) $(hook)
 install-agents: agents
 	$(install_agents)
 
@@ -292,7 +294,7 @@ install: programs $(shared)
 
 # What the lab's nodes see over their /usr.
 stage: $(B)/stage.stamp
-$(B)/stage.stamp: $(installed) lib/systemd/relevo.conf $(services) $(shared) $(rules)
+$(B)/stage.stamp: $(installed) lib/systemd/relevo.conf $(qdevice_drop_in) $(services) $(shared) $(rules)
 	@$(MAKE) --no-print-directory -s install DESTDIR=$(B)/stage
 	@rm -f $(filter-out $(addprefix $(B)/stage$(ocf)/,$(notdir $(agents))), \
 		$(wildcard $(B)/stage$(ocf)/*)) \

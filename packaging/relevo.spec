@@ -197,6 +197,7 @@ make %{?_smp_mflags} check-unprivileged %{places}
 %dir %{_prefix}/lib/ocf/resource.d/relevo
 %dir %{_libexecdir}/relevo
 %dir %{_datadir}/relevo
+%dir %{_unitdir}/corosync-qdevice.service.d
 %dir %{_unitdir}/pacemaker.service.d
 %dir %{_unitdir}/pacemaker_remote.service.d
 
@@ -205,6 +206,7 @@ make %{?_smp_mflags} check-unprivileged %{places}
 %doc README.md CHANGES.md docs examples
 %dir %{_prefix}/lib/ocf/resource.d/relevo
 %dir %{_libexecdir}/relevo
+%dir %{_unitdir}/corosync-qdevice.service.d
 %dir %{_unitdir}/pacemaker.service.d
 %dir %{_unitdir}/pacemaker_remote.service.d
 

@@ -134,6 +134,7 @@ start_qnetd() { # NODE
 }
 
 start_qdevice() { # NODE
+	lab run "$1" /usr/libexec/relevo/await-peers
 	lab run "$1" mkdir -p /run/corosync-qdevice
 	until_true 30 lab run "$1" corosync-qdevice
 }
