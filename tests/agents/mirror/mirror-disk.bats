@@ -71,6 +71,7 @@ has_no_progress() {
 
 @test "the primary's disk fails: it goes on over its peer, degraded, and is whole again by attach" {
 	is 8 a
+	is 0 b # a replica is trusted once a monitor has seen it in sync
 	write_to a before
 	broken a 1
 	write_to a during

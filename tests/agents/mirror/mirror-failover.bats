@@ -100,9 +100,10 @@ setup() {
 }
 
 @test "each VM that starts bars the lost host, and the replicas of one that waits stay as they are" {
-	lab run a sh -c 'echo acknowledged | dd of=/dev/drbd3 bs=4096 conv=sync oflag=direct'
+	lab run a sh -c 'echo acknowledged | dd of=/dev/drbd3 bs=4096 conv=sync,fsync oflag=direct'
 	lab kill a
 	until_true 240 runs_on b vm1
+	lab run c crm_resource --wait # a start that is pending counts as running
 	has_constraints 2
 	says b ' 2: cs:WFConnection ro:Secondary/Unknown ds:UpToDate/DUnknown'
 	says b ' 3: cs:WFConnection ro:Secondary/Unknown ds:UpToDate/DUnknown'
