@@ -50,6 +50,7 @@ teardown_file() {
 }
 
 @test "a later restart does not wait for the peer" {
+	until_true 10 lab run a pgrep --older 10 -x corosync
 	lab run a "$TESTS/lab/systemctl" stop corosync-qdevice
 	[ "$(start_qdevice a)" = 0 ]
 	until_true 5 has_votes a 2
@@ -62,4 +63,9 @@ teardown_file() {
 	start_qdevice b
 	until_true 10 has_votes b 3
 	has_votes a 3
+}
+
+@test "with all nodes present, a start does not wait" {
+	lab run b "$TESTS/lab/systemctl" stop corosync-qdevice
+	[ "$(start_qdevice b)" -le 1 ]
 }
