@@ -455,10 +455,16 @@ corosync.create_configuration(ringXaddr=[\"$NETWORK.1\"], mcastport=[5405], tran
 			lab run $node sed -i "s/\\bhost: .*/host: $address/" /etc/corosync/corosync.conf
 		done
 		lab run a corosync-cfgtool -R
+		lab run b systemctl restart corosync-qdevice
+		until_true 10 lab run b sh -c "corosync-quorumtool -s | grep -q ' A,V,.*(local)'"
+		run lab run a relevo doctor
+		[[ $output == *"(quorum-host): 'a' uses the qnetd at "*", but 'b' uses the qnetd at $address"* ]] || fail "$output"
 		lab run a sh -c "relevo $(sockets)"
 		for node in a b; do
 			lab run $node corosync-qdevice-tool -s | grep -P "^QNetd host:\\s+$address:5403\$"
 		done
+		run lab run a relevo doctor
+		[[ $output != *quorum-host* && $output != *"the qnetd of"* ]] || fail "$output"
 	done
 }
 

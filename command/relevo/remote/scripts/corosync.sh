@@ -173,10 +173,15 @@ relevo_restore_device_vote() (
 	relevo_await_device_vote
 )
 
+# Prints nothing if corosync-qdevice does not answer.
+relevo_print_used_qnetd() (
+	timeout 3 corosync-qdevice-tool -s 2>/dev/null | sed -n 's/^QNetd host:[[:blank:]]*\(.*\):[0-9]*$/\1/p'
+)
+
 # A daemon without the vote may have an old certificate. It reads qnetd's address only when it
 # starts, so it is also restarted if that differs from the optional argument.
 relevo_start_qdevice() (
-	used=$(timeout 3 corosync-qdevice-tool -s 2>/dev/null | sed -n 's/^QNetd host:[[:blank:]]*\(.*\):[0-9]*$/\1/p')
+	used=$(relevo_print_used_qnetd)
 	if [ "$used" != "${1-$used}" ] || ! relevo_has_device_vote; then
 		systemctl restart corosync-qdevice
 	fi

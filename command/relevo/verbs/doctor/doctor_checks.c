@@ -14,6 +14,7 @@
 #include "verbs/doctor/doctor_node.h"
 #include "verbs/doctor/doctor_placement.h"
 #include "verbs/doctor/doctor_protection.h"
+#include "verbs/doctor/doctor_qnetd.h"
 #include "verbs/doctor/doctor_recovery.h"
 #include "verbs/doctor/doctor_shared.h"
 #include "verbs/doctor/doctor_speed.h"
@@ -76,6 +77,13 @@ const struct doctor_check doctor_checks[] = {
 		"A node has no vote from the quorum device.",
 		"When its peer is lost, it has no quorum: it cannot fence, and stops its services.",
 		.run = check_device_vote,
+	},
+	{
+		"quorum-host",
+		SEVERITY_WARNING,
+		"The nodes use different addresses for qnetd.",
+		"Two qnetd hosts can give quorum to both sides of a network cut, and a VM can then run twice.",
+		.run = check_same_qnetd,
 	},
 	{
 		"fence-test",

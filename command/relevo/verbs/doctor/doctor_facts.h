@@ -121,9 +121,10 @@ struct doctor_facts {
 	const char *inactive_replica; /* why lvm.conf keeps one inactive; "" or NULL: it does not */
 	const char *corosync_conf;    /* NULL if it cannot be read */
 	struct votes votes;
-	const char *old_connections; /* old_connections_query() */
-	enum known cib_is_saved;     /* on this node's disk, as the cluster has it */
-	enum known encrypted;        /* what corosync sends to other nodes */
+	struct words qnetd_users, qnetd_hosts; /* nodes, and the address of the qnetd of each */
+	const char *old_connections;           /* old_connections_query() */
+	enum known cib_is_saved;               /* on this node's disk, as the cluster has it */
+	enum known encrypted;                  /* what corosync sends to other nodes */
 	/* Seconds; 0: not known. */
 	long watchdog; /* after which sbd's watchdog resets a node */
 	long sbd_start_delay;

@@ -41,6 +41,7 @@
 #include "verbs/doctor/doctor_jobs.h"
 #include "verbs/doctor/doctor_links.h"
 #include "verbs/doctor/doctor_protection.h"
+#include "verbs/doctor/doctor_qnetd.h"
 #include "verbs/doctor/doctor_shared.h"
 #include "verbs/doctor/doctor_storage.h"
 #include "verbs/doctor/doctor_validate.h"
@@ -576,6 +577,8 @@ void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *
 	gather_drbd_state(ret, &first_part);
 	doctor_gather_paths(ret, &first_part);
 	gather_copies(ret, cib, monitor, deadline);
+	if (ret->corosync_conf && corosync_conf_has_qdevice(ret->corosync_conf))
+		doctor_gather_qnetd(ret, monitor, deadline_within_part(deadline, 2));
 	gather_ports(ret, cib, monitor, deadline);
 	doctor_gather_shared(ret, deadline);
 	ret->old_connections = old_connections_query(cib);
