@@ -66,6 +66,9 @@ teardown_file() {
 }
 
 @test "with all nodes present, a start does not wait" {
-	lab run b "$TESTS/lab/systemctl" stop corosync-qdevice
-	[ "$(start_qdevice b)" -le 1 ]
+	lab delay a,b 0
+	lab run b "$TESTS/lab/systemctl" stop corosync-qdevice corosync
+	lab run b corosync
+	until_true 10 has_votes b 2
+	[ "$(start_qdevice b)" = 1 ]
 }

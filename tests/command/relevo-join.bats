@@ -229,6 +229,7 @@ is_refused_late() { # WORDS
 }
 
 @test "a leave is refused if corosync.conf, an option or the place of a resource has changed before its confirmation" {
+	lab wait-idle # or the resources of the last join would be the change that is reported
 	leave_waiting "leave c"
 	lab run a sh -c 'echo "# edited" >>/etc/corosync/corosync.conf'
 	is_refused_late "'a': its corosync.conf"
@@ -455,10 +456,8 @@ corosync.create_configuration(ringXaddr=[\"$NETWORK.1\"], mcastport=[5405], tran
 			lab run $node sed -i "s/\\bhost: .*/host: $address/" /etc/corosync/corosync.conf
 		done
 		lab run a corosync-cfgtool -R
-		lab run b systemctl restart corosync-qdevice
-		until_true 10 lab run b sh -c "corosync-quorumtool -s | grep -q ' A,V,.*(local)'"
 		run lab run a relevo doctor
-		[[ $output == *"(quorum-host): 'a' uses the qnetd at "*", but 'b' uses the qnetd at $address"* ]] || fail "$output"
+		[[ $output == *"(quorum-host): 'b' uses the qnetd at "*", but corosync.conf on 'a' names $address"* ]] || fail "$output"
 		lab run a sh -c "relevo $(sockets)"
 		for node in a b; do
 			lab run $node corosync-qdevice-tool -s | grep -P "^QNetd host:\\s+$address:5403\$"

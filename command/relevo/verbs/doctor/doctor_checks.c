@@ -81,7 +81,7 @@ const struct doctor_check doctor_checks[] = {
 	{
 		"quorum-host",
 		SEVERITY_WARNING,
-		"The nodes use different addresses for qnetd.",
+		"A node uses another qnetd than corosync.conf names.",
 		"Two qnetd hosts can give quorum to both sides of a network cut, and a VM can then run twice.",
 		.run = check_same_qnetd,
 	},

@@ -577,9 +577,9 @@ void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *
 	gather_drbd_state(ret, &first_part);
 	doctor_gather_paths(ret, &first_part);
 	gather_copies(ret, cib, monitor, deadline);
-	if (ret->corosync_conf && corosync_conf_has_qdevice(ret->corosync_conf))
-		doctor_gather_qnetd(ret, monitor, deadline_within_part(deadline, 2));
 	gather_ports(ret, cib, monitor, deadline);
 	doctor_gather_shared(ret, deadline);
+	if (ret->corosync_conf && corosync_conf_has_qdevice(ret->corosync_conf))
+		doctor_gather_qnetd(ret, monitor, deadline);
 	ret->old_connections = old_connections_query(cib);
 }

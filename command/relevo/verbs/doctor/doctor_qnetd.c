@@ -3,6 +3,7 @@
  * changed. */
 #include "verbs/doctor/doctor_qnetd.h"
 
+#include "cib/corosync_conf.h"
 #include "cluster/node_status.h"
 #include "remote/host_facts.h"
 #include "remote/shell.h"
@@ -19,7 +20,7 @@ void doctor_gather_qnetd(
 	status_each_node (node, monitor)
 		if (node.online && node.is_member && hosts.count < PLAN_HOSTS)
 			words_add(&hosts, node.name);
-	if (geteuid() != 0 || hosts.count < 2)
+	if (geteuid() != 0)
 		return;
 	calls = host_ask_each(facts->node, &hosts, shell_command("relevo_print_used_qnetd"),
 		deadline_left(deadline_within(deadline, ASK_TIMEOUT)));
@@ -29,7 +30,8 @@ void doctor_gather_qnetd(
 		ssh_disconnect(facts->node, hosts.word[i]);
 		if (calls[i].status != 0) {
 			words_add(&facts->gaps,
-				arena_printf("the qnetd of '%s': ssh fails, or is too slow",
+				arena_printf(
+					"the qnetd of '%s': ssh fails, or corosync-qdevice does not answer",
 					hosts.word[i]));
 		} else if (*text) {
 			words_add(&facts->qnetd_users, hosts.word[i]);
@@ -41,16 +43,19 @@ void doctor_gather_qnetd(
 
 void check_same_qnetd(struct doctor *doctor)
 {
-	const struct words *users = &doctor->facts->qnetd_users;
-	const struct words *hosts = &doctor->facts->qnetd_hosts;
+	const struct doctor_facts *facts = doctor->facts;
+	char configured[256];
 
-	for (int i = 1; i < hosts->count; i++) {
-		if (host_name_equal(hosts->word[0], hosts->word[i]))
-			continue;
-		doctor_find(doctor, "'%s' uses the qnetd at %s, but '%s' uses the qnetd at %s",
-			users->word[0], hosts->word[0], users->word[i], hosts->word[i]);
-		doctor_advise(doctor,
-			"unless both addresses belong to one host, run relevo join HOST --vote=qnetd:QNETD while all nodes are online");
+	if (!facts->corosync_conf ||
+		!corosync_conf_get(facts->corosync_conf, "quorum.device.net.host", configured))
 		return;
+	for (int i = 0; i < facts->qnetd_hosts.count; i++) {
+		if (host_name_equal(facts->qnetd_hosts.word[i], configured))
+			continue;
+		doctor_find(doctor, "'%s' uses the qnetd at %s, but corosync.conf on '%s' names %s",
+			facts->qnetd_users.word[i], facts->qnetd_hosts.word[i], facts->node,
+			configured);
+		doctor_advise(doctor,
+			"run relevo join HOST --vote=qnetd:QNETD while all nodes are online");
 	}
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Checks that all nodes get the quorum device's vote from the same qnetd. */
+/* Checks that all nodes get the quorum device's vote from the qnetd of this node's corosync.conf.
+ */
 #ifndef RELEVO_DOCTOR_QNETD_H
 #define RELEVO_DOCTOR_QNETD_H
 
