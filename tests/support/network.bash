@@ -172,6 +172,8 @@ running_site_survives_flaps() {
 	lab flap "$A,$B" 9 3 2
 	lab flap "$A,$B" 1 1 3
 	lab flap "$A,$B" 6 2 3
+	# A monitor of the fence device may have failed while the BMC was lost.
+	on "$B" crm_resource --cleanup --resource "fence-$A" --node "$B" </dev/null
 	recovers
 	# Now A is a full member without VMs, as after a drain.
 	lab flap "$A,$B" 15 2 2

@@ -281,7 +281,9 @@ FAKED=PATH=/run/fake:/usr/sbin:/usr/bin:/sbin:/bin
 
 @test "data that DRBD calls not UpToDate is asked for once" {
 	is 0 start -
-	lab run a sh -c 'drbdsetup primary 0 --force; drbdsetup secondary 0'
+	lab run a drbdsetup primary 0 --force
+	is 191 monitor "mirror 'r0'" # the agent trusts a disk that it has seen as the primary's
+	lab run a drbdsetup secondary 0
 	fake_drbdsetup 'if [ $1 = primary ]; then
 		echo >>/run/fake/tries
 		echo "State change failed: (-2) Need access to UpToDate data" >&2
