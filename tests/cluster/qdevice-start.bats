@@ -23,6 +23,7 @@ has_votes() { # NODE TOTAL
 
 # Prints how often the start has asked Corosync for its members.
 start_qdevice() { # NODE
+	# shellcheck disable=SC2016 # the node's shell expands it
 	lab run "$1" sh -ec ': >/run/asked; PATH=/run/counting:$PATH "$0" start corosync-qdevice; wc -l </run/asked' \
 		"$TESTS/lab/systemctl"
 }
