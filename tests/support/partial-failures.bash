@@ -250,6 +250,7 @@ storage_fails_on_all_hosts() { # VM PATTERN
 
 # The stop may fail, and the host is then fenced.
 storage_hangs_on_one_host() { # VM PATTERN IO-TIMEOUT
+	need_reloadable "$1"
 	prepare_vm "$1"
 	set_io_timeout "$1" "$3s"
 	begin "$1"
@@ -260,6 +261,7 @@ storage_hangs_on_one_host() { # VM PATTERN IO-TIMEOUT
 }
 
 storage_hangs_on_all_hosts() { # VM PATTERN
+	need_reloadable "$1"
 	prepare_vm "$1"
 	set_io_timeout "$1" 40s
 	begin "$1"
