@@ -3,12 +3,13 @@
  * snapshot: saves a guest's memory to a file, which ends the guest (save: "saved", or "saved here"
  * if no other node has that file), aborts such a save (abort: "aborted"), and restores the guest
  * (restore: "restored", or "none" without a file). The request (virt_helper.h) has the path of the
- * file.
+ * file. Under Pacemaker, FILE.run has the record of the run that was saved (run_record.h).
  */
 #include <errno.h>
 #include <fcntl.h>
 #include <libvirt/virterror.h>
 #include <poll.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -16,6 +17,7 @@
 #include "base/file.h"
 #include "base/helper.h"
 #include "base/mounts.h"
+#include "cib/run_record.h"
 #include "guest/xen.h"
 #include "libvirt/virt_files.h"
 #include "libvirt/virt_helper.h"
@@ -26,6 +28,73 @@
 
 /* How often an aborted save is looked at, in ms. */
 #define LOOK_INTERVAL 100
+
+/* How long Pacemaker may take to read or write the record, in ms. */
+#define RECORD_TIMEOUT 30000
+
+#define RECORD_PATH_MAX (PATH_MAX + sizeof(".run"))
+
+static const char *record_path(const struct virt_request *request, char ret[RECORD_PATH_MAX])
+{
+	snprintf(ret, RECORD_PATH_MAX, "%s.run", request->argument);
+	return ret;
+}
+
+/* Before a save. An older file is removed first, so that it never gets this run's record. */
+static int copy_record(const struct virt_request *request, char why[REASON_MAX])
+{
+	const struct deadline deadline = deadline_in(RECORD_TIMEOUT);
+	const char *resource = run_record_resource();
+	char path[RECORD_PATH_MAX], record[RUN_RECORD_MAX];
+	struct stat status;
+	int r = resource ? run_record_read(resource, &deadline, record, why) : 0;
+
+	if (r < 0)
+		return r;
+	if (lstat(request->argument, &status) == 0 && S_ISREG(status.st_mode) &&
+		unlink(request->argument) < 0)
+		r = -errno;
+	else if (resource)
+		r = file_write(record_path(request, path), record, strlen(record), 0600);
+	else
+		unlink(record_path(request, path));
+	snprintf(why, REASON_MAX, "%s", strerror(-r));
+	return r;
+}
+
+/*
+ * Returns 1 if the guest has not run since the save, 0 if it may have, or -errno and `why`. A file
+ * without a record was saved by hand, by VirtualDomain or by an earlier release, and is trusted.
+ */
+static int is_current(const struct virt_request *request, char why[REASON_MAX])
+{
+	const struct deadline deadline = deadline_in(RECORD_TIMEOUT);
+	const char *resource = run_record_resource();
+	char path[RECORD_PATH_MAX], saved[RUN_RECORD_MAX] = "", current[RUN_RECORD_MAX];
+	int r = (int)file_read(record_path(request, path), saved, sizeof(saved) - 1);
+
+	if (!resource || r == -ENOENT)
+		return 1;
+	if (r < 0)
+		snprintf(why, REASON_MAX, "cannot read its .run file: %s", strerror(-r));
+	else
+		r = run_record_read(resource, &deadline, current, why);
+	return r < 0 ? r : strcmp(saved, current) == 0;
+}
+
+/* Before the guest runs: outdates all of its saved memory, on every node. */
+static int renew_record(char why[REASON_MAX])
+{
+	const struct deadline deadline = deadline_in(RECORD_TIMEOUT);
+	const char *resource = run_record_resource();
+
+	return resource ? run_record_renew(resource, &deadline, why) : 0;
+}
+
+static int refuse_unrecorded_start(const char *why)
+{
+	return helper_answer(EIO, "cannot record the start in the CIB: %s", why);
+}
 
 /* After this the file survives a power cut. */
 static int sync_file(const char *path)
@@ -40,9 +109,12 @@ static int sync_file(const char *path)
 static int do_save(virDomainPtr domain, const struct virt_request *request)
 {
 	struct deadline deadline = deadline_in(BACKUP_TIMEOUT);
+	char why[REASON_MAX];
 	int r;
 
 	virt_job_end_backup(domain, &deadline);
+	if (copy_record(request, why) < 0)
+		return helper_answer(EIO, "cannot prepare '%s': %s", request->argument, why);
 	helper_begin();
 	if (virDomainSaveFlags(domain, request->argument, NULL, 0) < 0)
 		return virt_answer_error();
@@ -113,15 +185,32 @@ static const char *find_objection(const struct virt_request *request, const char
  */
 static int remove_and_resume(virDomainPtr domain, const struct virt_request *request)
 {
+	char path[RECORD_PATH_MAX], why[REASON_MAX];
+
+	if (renew_record(why) < 0) {
+		virDomainDestroy(domain);
+		return refuse_unrecorded_start(why);
+	}
 	if (unlink(request->argument) < 0 || file_sync_folder(request->argument) < 0) {
 		int error = errno;
 
 		virDomainDestroy(domain);
 		return refuse_file(request, strerror(error));
 	}
+	unlink(record_path(request, path));
 	if (virDomainResume(domain) < 0)
 		return virt_answer_error();
 	return helper_answer(0, "restored");
+}
+
+static int permit_boot(const struct virt_request *request)
+{
+	char path[RECORD_PATH_MAX], why[REASON_MAX];
+
+	if (renew_record(why) < 0)
+		return refuse_unrecorded_start(why);
+	unlink(record_path(request, path));
+	return helper_answer(0, "none");
 }
 
 static int do_restore(const struct virt_request *request)
@@ -129,7 +218,7 @@ static int do_restore(const struct virt_request *request)
 	struct stat status;
 	virDomainPtr domain;
 	const char *why;
-	char missing[PATH_MAX];
+	char missing[PATH_MAX], problem[REASON_MAX];
 	int r;
 
 	/* If the guest booted here, another node would later resume that memory on the changed
@@ -139,12 +228,18 @@ static int do_restore(const struct virt_request *request)
 			"cannot look for its saved memory: '%s' of /etc/fstab is not mounted (mount it)",
 			missing);
 	if (stat(request->argument, &status) < 0)
-		return errno == ENOENT ? helper_answer(0, "none")
+		return errno == ENOENT ? permit_boot(request)
 				       : helper_answer(EIO, "cannot look for '%s': %s",
 						 request->argument, strerror(errno));
 	why = find_objection(request, &why);
 	if (why)
 		return refuse_file(request, why);
+	r = is_current(request, problem);
+	if (r < 0)
+		return helper_answer(
+			EIO, "cannot tell whether '%s' is current: %s", request->argument, problem);
+	if (r == 0)
+		return refuse_file(request, "the guest's disks may have changed since the save");
 	helper_begin();
 	if (virDomainRestoreFlags(
 		    request->connection, request->argument, NULL, VIR_DOMAIN_SAVE_PAUSED) < 0)

@@ -9,7 +9,9 @@
 #include "base/helper.h"
 #include "base/mounts.h"
 #include "base/parallel.h"
+#include "cib/run_record.h"
 #include "cli/common.h"
+#include "cluster/cluster_tools.h"
 #include "cluster/session.h"
 
 static enum exit_code set_managed_save_aside(const char *uri, const char *name)
@@ -59,12 +61,13 @@ enum exit_code saved_memory_check_visible(const xmlNode *primitive)
 		missing, xml_get(primitive, "id"));
 }
 
-/* All nodes see the directory that the resource's parameter `snapshot` names. */
+/* Without the record of the run, no node resumes a file that this host does not see. */
 static enum exit_code set_snapshot_aside(const char *name, const char *resource)
 {
 	const char *directory, *path, *unused;
 	xmlDoc *cib = session_cib();
 	const xmlNode *primitive;
+	char why[REASON_MAX];
 	int r;
 
 	if (!cib)
@@ -72,6 +75,9 @@ static enum exit_code set_snapshot_aside(const char *name, const char *resource)
 	primitive = cib_find_primitive(xmlDocGetRootElement(cib), resource);
 	if (saved_memory_check_visible(primitive) != EXIT_OK)
 		return EXIT_REFUSED;
+	if (primitive && cib_meta(primitive, RUN_RECORD_NAME) &&
+		cluster_delete_all(arena_printf(RUN_RECORD_XPATH, resource), why) < 0)
+		return cli_error(0, NULL, "nothing was done: %s", why);
 	directory = cib_parameter(primitive, "snapshot");
 	if (!*directory)
 		return EXIT_OK;

@@ -1,0 +1,148 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: GPL-2.0-or-later
+# lab: ns
+# night: a VM that is saved and resumed many times
+# saved-memory-cluster: saved memory is resumed only if the VM has not run since, wherever that was.
+load ../../support/stamped.bash
+
+GUESTS=(g1)
+SHARED=/run/lab/saved
+LOCAL=/var/log/saved
+
+setup_file() {
+	start_lab --name sm
+	mkdir "$STATE/saved" "$STATE"/log/{a,b}/saved
+}
+
+write_guests() {
+	write_xml g1
+	cat <<-END
+		primitive g1 ocf:relevo:domain \
+		  params config=/var/log/g1.xml hypervisor=qemu:///system \
+		  op start timeout=60s op stop timeout=60s op monitor interval=5s timeout=20s \
+		  meta target-role=Stopped
+		location g1-not-on-c g1 resource-discovery=never -inf: c
+	END
+}
+
+resource() { # OPTION...
+	lab run c crm_resource --resource g1 "$@"
+}
+
+set_role() { # ROLE
+	resource --meta --set-parameter target-role --parameter-value "$1"
+	lab wait-idle
+}
+
+save_in() { # DIRECTORY
+	resource --set-parameter snapshot --parameter-value "$1"
+}
+
+try_start_on() { # NODE
+	resource --clear
+	resource --ban --node "$(other "$1")"
+	set_role Started
+}
+
+start_on() { # NODE
+	try_start_on "$1"
+	[ "$(place g1)" = "$1" ]
+	until_true 90 serves g1
+	until_true 30 has_stamps g1 $(($(stamps g1) + 2))
+}
+
+# The guest's page names its boot, which a resumed guest keeps.
+boot() {
+	page g1 | grep -o 'boot [^ ]*'
+}
+
+is_refused_on() { # NODE FILE
+	local before
+	before=$(stamps g1)
+	try_start_on "$1"
+	run -0 failures
+	[[ $output = *"disks may have changed since the save"* ]] || fail "$output"
+	run -1 pids g1
+	[ "$(stamps g1)" = "$before" ]
+	[ -s "$2" ]
+}
+
+has_no_record() {
+	! lab run c cibadmin --query --xpath '//nvpair[@name="relevo-run"]'
+}
+
+setup() {
+	require_lab
+}
+
+teardown() {
+	set_role Stopped
+	rm -f "$STATE"/{.,log/a,log/b}/saved/*
+	resource --cleanup
+	lab wait-idle
+}
+
+@test "memory in a shared directory is resumed on the other node, and a copy of it is then refused" {
+	save_in $SHARED
+	start_on a
+	first=$(boot)
+	set_role Stopped
+	cp -a "$STATE/saved" "$BATS_TEST_TMPDIR"
+	start_on b
+	[ "$(boot)" = "$first" ]
+	[ -z "$(ls "$STATE/saved")" ]
+	no_failure
+	set_role Stopped
+	cp -a "$BATS_TEST_TMPDIR/saved" "$STATE"
+	is_refused_on b "$STATE/saved/g1.state"
+}
+
+@test "memory that only one node sees is refused after the VM has run on the other" {
+	save_in $LOCAL
+	start_on a
+	first=$(boot)
+	set_role Stopped
+	start_on b
+	set_role Stopped
+	is_refused_on a "$STATE/log/a/saved/g1.state"
+	rm "$STATE/log/a/saved/g1.state"
+	resource --cleanup
+	start_on a
+	[ "$(boot)" != "$first" ]
+}
+
+@test "memory is refused after the VM has run without the parameter" {
+	save_in $SHARED
+	start_on a
+	set_role Stopped
+	resource --delete-parameter snapshot
+	start_on a
+	until_true 20 has_no_record
+	set_role Stopped
+	save_in $SHARED
+	is_refused_on a "$STATE/saved/g1.state"
+}
+
+@test "memory without a record, as of an earlier release, is resumed" {
+	save_in $SHARED
+	start_on a
+	first=$(boot)
+	set_role Stopped
+	rm "$STATE/saved/g1.state.run"
+	resource --meta --delete-parameter relevo-run
+	start_on b
+	[ "$(boot)" = "$first" ]
+	no_failure
+}
+
+@test "memory that only the other node sees is refused after a restore of the disks" {
+	save_in $LOCAL
+	start_on b
+	backup=$(lab run b relevo backup g1 /run/lab)
+	set_role Stopped
+	rm "$STATE/log/b/saved/g1.state"
+	start_on a
+	set_role Stopped
+	lab run b relevo restore "$backup" --replace
+	is_refused_on a "$STATE/log/a/saved/g1.state"
+}
