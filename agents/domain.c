@@ -24,6 +24,7 @@
 #include "domain/domain_precedence.h"
 #include "domain/domain_promotion.h"
 #include "domain/domain_report.h"
+#include "domain/domain_run.h"
 #include "domain/domain_search.h"
 #include "domain/domain_service.h"
 #include "domain/domain_settings.h"
@@ -297,8 +298,10 @@ static enum ocf monitor(void)
 	if (!call.probe)
 		domain_utilization_update(&domain, &guest.utilization, guest.claim.config,
 			call.state, call.instance, false);
-	if (call.recurring)
+	if (call.recurring) {
 		domain_history_sweep(&call);
+		domain_run_record(&call);
+	}
 	return check_guest(&domain);
 }
 
@@ -423,6 +426,7 @@ static enum ocf start_or_await(void)
 	domain_precedence_end();
 	if (code != OCF_SUCCESS)
 		return code;
+	domain_run_record(&call);
 	r = domain_is_running(&domain, &call.deadline);
 	if (r < 0)
 		return domain_report_unknown(r, &domain, call.state);

@@ -16,7 +16,6 @@
 #include "base/log.h"
 #include "base/process.h"
 #include "base/state.h"
-#include "cib/run_record.h"
 #include "domain.h"
 #include "domain_condition.h"
 #include "domain_find.h"
@@ -527,8 +526,6 @@ static int restore_or_create(struct domain *domain, const char *path,
 
 	if (r == 1)
 		return 0;
-	if (!guest.snapshot)
-		run_record_discard();
 	if (r == 0 && guest.start_resources)
 		r = start_resources(domain, deadline);
 	r = r == 0 ? domain_create(domain, path, deadline, ret_notes) : domain_refusal(r);

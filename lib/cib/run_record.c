@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* run_record: only a start writes it, because a stop may run in a partition without quorum. */
+/* run_record: reads and writes the record with the tools of Pacemaker. */
 #include "cib/run_record.h"
 
 #include <errno.h>
@@ -7,18 +7,20 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
-#include <syslog.h>
 
 #include "base/cleanup.h"
-#include "base/parallel.h"
 #include "cib/pacemaker.h"
 
-#define XPATH_MAX       1024
-#define DISCARD_SECONDS 60
+#define XPATH_MAX 1024
+#define RECORD_XPATH                                                                               \
+	"/cib/configuration/resources//primitive[@id='%s']/meta_attributes"                        \
+	"/nvpair[@name='" RUN_RECORD_NAME "']"
 
 const char *run_record_resource(void)
 {
-	if (!getenv("OCF_RESKEY_CRM_meta_on_node") || getenv("OCF_RESKEY_CRM_meta_clone"))
+	/* A remote node has no CIB of its own, and crm_resource --force-start names no node. */
+	if (!pacemaker_is_caller() || getenv("OCF_RESKEY_CRM_meta_clone") ||
+		!(getenv("OCF_RESKEY_CRM_meta_on_node") || pacemaker_has_cib()))
 		return NULL;
 	return getenv("OCF_RESOURCE_INSTANCE");
 }
@@ -46,7 +48,7 @@ int run_record_read(const char *resource, const struct deadline *deadline, char 
 	int r;
 
 	*ret = '\0';
-	snprintf(xpath, sizeof(xpath), RUN_RECORD_XPATH, resource);
+	snprintf(xpath, sizeof(xpath), RECORD_XPATH, resource);
 	r = run_record_tool(argv, deadline, &text, why);
 	value = r == 1 ? strstr(text, " value=\"") : NULL;
 	if (value) {
@@ -56,39 +58,29 @@ int run_record_read(const char *resource, const struct deadline *deadline, char 
 	return r < 0 ? r : 0;
 }
 
-int run_record_renew(const char *resource, const struct deadline *deadline, char why[REASON_MAX])
+int run_record_renew(
+	const char *resource, bool saves, const struct deadline *deadline, char why[REASON_MAX])
 {
-	char value[RUN_RECORD_MAX];
+	char value[RUN_RECORD_MAX], set[RUN_RECORD_MAX];
 	const char *argv[] = { "crm_resource", "--resource", resource, "--meta", "--set-parameter",
-		RUN_RECORD_NAME, "--parameter-value", value, NULL };
+		RUN_RECORD_NAME, "--parameter-value", value, NULL, set, NULL };
 	unsigned long long number;
+	int r = run_record_read(resource, deadline, value, why);
+	bool is_first = !*value;
 
+	if (r < 0 || (is_first && !saves))
+		return r;
 	if (getrandom(&number, sizeof(number), 0) != sizeof(number)) {
 		snprintf(why, REASON_MAX, "the kernel provides no random number");
 		return -EIO;
 	}
 	snprintf(value, sizeof(value), "1 %016llx", number);
-	return run_record_tool(argv, deadline, NULL, why) == 1 ? 0 : -EIO;
-}
-
-/* Most VMs have no record, and a query costs the other nodes nothing. */
-static void delete_run_record(void *data)
-{
-	const struct deadline deadline = deadline_in((DISCARD_SECONDS - 1) * 1000L);
-	const char *resource = run_record_resource();
-	char xpath[XPATH_MAX], record[RUN_RECORD_MAX], why[REASON_MAX];
-	const char *argv[] = { "cibadmin", "--delete-all", "--force", "--xpath", xpath, NULL };
-
-	(void)data;
-	snprintf(xpath, sizeof(xpath), RUN_RECORD_XPATH, resource);
-	if (run_record_read(resource, &deadline, record, why) < 0 ||
-		(*record && run_record_tool(argv, &deadline, NULL, why) < 0))
-		log_line(LOG_WARNING, "cannot mark any saved memory of '%s' as outdated: %s",
-			resource, why);
-}
-
-void run_record_discard(void)
-{
-	if (run_record_resource())
-		detached_run(delete_run_record, NULL, DISCARD_SECONDS);
+	r = run_record_tool(argv, deadline, NULL, why);
+	/* A renamed resource keeps its ids, so it may have the one that crm_resource chooses. */
+	if (r == -EIO && is_first) {
+		snprintf(set, sizeof(set), RUN_RECORD_NAME "-%016llx", number);
+		argv[ARRAY_SIZE(argv) - 3] = "--set-name";
+		r = run_record_tool(argv, deadline, NULL, why);
+	}
+	return r < 0 ? r : 0;
 }

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * A VM's saved memory fits its disks only until the VM runs again, on any node. So a start with the
- * parameter `snapshot` gives the resource a new random record, and every other start deletes the
- * record. A save keeps a copy of the record, and a restore requires that copy to be current.
+ * A VM's saved memory fits its disks only until the VM runs again, on any node. So the resource
+ * gets a new random record whenever the VM has begun to run on a node. A save keeps a copy of the
+ * record, and a restore requires that copy to be current.
  */
 #ifndef RELEVO_RUN_RECORD_H
 #define RELEVO_RUN_RECORD_H
+
+#include <stdbool.h>
 
 #include "base/deadline.h"
 #include "base/log.h"
@@ -14,23 +16,24 @@
 #define RUN_RECORD_NAME "relevo-run"
 #define RUN_RECORD_MAX  64
 
-/* A format that takes the id of the resource. */
-#define RUN_RECORD_XPATH                                                                           \
-	"/cib/configuration/resources//primitive[@id='%s']/meta_attributes"                        \
-	"/nvpair[@name='" RUN_RECORD_NAME "']"
+/* The copy is in a file whose name is that of the saved memory with this suffix. */
+#define RUN_RECORD_SUFFIX ".run"
 
 /*
- * The resource of the current action, or NULL if it has no record: Pacemaker has not scheduled the
- * action, or the resource is a clone, with a VM of its own on each node.
+ * The resource of the current action, or NULL if it has no record: the caller is not Pacemaker, or
+ * the resource is a clone, with a VM of its own on each node.
  */
 const char *run_record_resource(void);
 
-/* These return 0, or -errno and `why`. Without a record, `ret` is "". */
+/* Returns 0, or -errno and `why`. Without a record, `ret` is "". */
 int run_record_read(const char *resource, const struct deadline *deadline, char ret[RUN_RECORD_MAX],
 	char why[REASON_MAX]);
-int run_record_renew(const char *resource, const struct deadline *deadline, char why[REASON_MAX]);
 
-/* Deletes the record of the current action's resource, in a process that no failover waits for. */
-void run_record_discard(void);
+/*
+ * Outdates all saved memory of the resource. A resource without a record gets its first one only
+ * if it `saves` its memory. Same result.
+ */
+int run_record_renew(
+	const char *resource, bool saves, const struct deadline *deadline, char why[REASON_MAX]);
 
 #endif

@@ -3,7 +3,7 @@
  * snapshot: saves a guest's memory to a file, which ends the guest (save: "saved", or "saved here"
  * if no other node has that file), aborts such a save (abort: "aborted"), and restores the guest
  * (restore: "restored", or "none" without a file). The request (virt_helper.h) has the path of the
- * file. Under Pacemaker, FILE.run has the record of the run that was saved (run_record.h).
+ * file. Under Pacemaker, a second file has the record of the run that was saved (run_record.h).
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -12,6 +12,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <syslog.h>
 
 #include "base/cleanup.h"
 #include "base/file.h"
@@ -29,42 +30,42 @@
 /* How often an aborted save is looked at, in ms. */
 #define LOOK_INTERVAL 100
 
-/* How long Pacemaker may take to read or write the record, in ms. */
-#define RECORD_TIMEOUT 30000
+/* How long Pacemaker may take to provide the record, in ms. */
+#define RECORD_TIMEOUT 10000
 
-#define RECORD_PATH_MAX (PATH_MAX + sizeof(".run"))
+#define RECORD_PATH_MAX (PATH_MAX + sizeof(RUN_RECORD_SUFFIX))
 
 static const char *record_path(const struct virt_request *request, char ret[RECORD_PATH_MAX])
 {
-	snprintf(ret, RECORD_PATH_MAX, "%s.run", request->argument);
+	snprintf(ret, RECORD_PATH_MAX, "%s" RUN_RECORD_SUFFIX, request->argument);
 	return ret;
 }
 
-/* Before a save. An older file is removed first, so that it never gets this run's record. */
-static int copy_record(const struct virt_request *request, char why[REASON_MAX])
+/* After a save. Without the copy, the memory is still resumed, but unchecked. */
+static void copy_record(const struct virt_request *request)
 {
 	const struct deadline deadline = deadline_in(RECORD_TIMEOUT);
 	const char *resource = run_record_resource();
-	char path[RECORD_PATH_MAX], record[RUN_RECORD_MAX];
-	struct stat status;
-	int r = resource ? run_record_read(resource, &deadline, record, why) : 0;
+	char path[RECORD_PATH_MAX], record[RUN_RECORD_MAX], why[REASON_MAX];
+	int r;
 
+	unlink(record_path(request, path));
+	if (!resource)
+		return;
+	r = run_record_read(resource, &deadline, record, why);
+	if (r == 0) {
+		r = file_write(path, record, strlen(record), 0600);
+		snprintf(why, sizeof(why), "%s", r == -ELOOP ? FILE_LINK_HINT : strerror(-r));
+	}
 	if (r < 0)
-		return r;
-	if (lstat(request->argument, &status) == 0 && S_ISREG(status.st_mode) &&
-		unlink(request->argument) < 0)
-		r = -errno;
-	else if (resource)
-		r = file_write(record_path(request, path), record, strlen(record), 0600);
-	else
-		unlink(record_path(request, path));
-	snprintf(why, REASON_MAX, "%s", strerror(-r));
-	return r;
+		log_line(LOG_WARNING,
+			"cannot write '%s', so the saved memory is resumed even if the guest runs in between: %s",
+			path, why);
 }
 
 /*
  * Returns 1 if the guest has not run since the save, 0 if it may have, or -errno and `why`. A file
- * without a record was saved by hand, by VirtualDomain or by an earlier release, and is trusted.
+ * without a record, such as one of VirtualDomain or of an earlier release, is trusted.
  */
 static int is_current(const struct virt_request *request, char why[REASON_MAX])
 {
@@ -76,24 +77,11 @@ static int is_current(const struct virt_request *request, char why[REASON_MAX])
 	if (!resource || r == -ENOENT)
 		return 1;
 	if (r < 0)
-		snprintf(why, REASON_MAX, "cannot read its .run file: %s", strerror(-r));
+		snprintf(why, REASON_MAX, "cannot read its " RUN_RECORD_SUFFIX " file: %s",
+			strerror(-r));
 	else
 		r = run_record_read(resource, &deadline, current, why);
 	return r < 0 ? r : strcmp(saved, current) == 0;
-}
-
-/* Before the guest runs: outdates all of its saved memory, on every node. */
-static int renew_record(char why[REASON_MAX])
-{
-	const struct deadline deadline = deadline_in(RECORD_TIMEOUT);
-	const char *resource = run_record_resource();
-
-	return resource ? run_record_renew(resource, &deadline, why) : 0;
-}
-
-static int refuse_unrecorded_start(const char *why)
-{
-	return helper_answer(EIO, "cannot record the start in the CIB: %s", why);
 }
 
 /* After this the file survives a power cut. */
@@ -109,16 +97,14 @@ static int sync_file(const char *path)
 static int do_save(virDomainPtr domain, const struct virt_request *request)
 {
 	struct deadline deadline = deadline_in(BACKUP_TIMEOUT);
-	char why[REASON_MAX];
 	int r;
 
 	virt_job_end_backup(domain, &deadline);
-	if (copy_record(request, why) < 0)
-		return helper_answer(EIO, "cannot prepare '%s': %s", request->argument, why);
 	helper_begin();
 	if (virDomainSaveFlags(domain, request->argument, NULL, 0) < 0)
 		return virt_answer_error();
 	r = sync_file(request->argument);
+	copy_record(request);
 	return r < 0 ? helper_answer(-r,
 			       "it is saved, but the file may not survive a power cut: %s",
 			       strerror(-r))
@@ -185,12 +171,8 @@ static const char *find_objection(const struct virt_request *request, const char
  */
 static int remove_and_resume(virDomainPtr domain, const struct virt_request *request)
 {
-	char path[RECORD_PATH_MAX], why[REASON_MAX];
+	char path[RECORD_PATH_MAX];
 
-	if (renew_record(why) < 0) {
-		virDomainDestroy(domain);
-		return refuse_unrecorded_start(why);
-	}
 	if (unlink(request->argument) < 0 || file_sync_folder(request->argument) < 0) {
 		int error = errno;
 
@@ -203,22 +185,12 @@ static int remove_and_resume(virDomainPtr domain, const struct virt_request *req
 	return helper_answer(0, "restored");
 }
 
-static int permit_boot(const struct virt_request *request)
-{
-	char path[RECORD_PATH_MAX], why[REASON_MAX];
-
-	if (renew_record(why) < 0)
-		return refuse_unrecorded_start(why);
-	unlink(record_path(request, path));
-	return helper_answer(0, "none");
-}
-
 static int do_restore(const struct virt_request *request)
 {
 	struct stat status;
 	virDomainPtr domain;
 	const char *why;
-	char missing[PATH_MAX], problem[REASON_MAX];
+	char missing[PATH_MAX], problem[REASON_MAX], path[RECORD_PATH_MAX];
 	int r;
 
 	/* If the guest booted here, another node would later resume that memory on the changed
@@ -227,10 +199,13 @@ static int do_restore(const struct virt_request *request)
 		return helper_answer(EIO,
 			"cannot look for its saved memory: '%s' of /etc/fstab is not mounted (mount it)",
 			missing);
-	if (stat(request->argument, &status) < 0)
-		return errno == ENOENT ? permit_boot(request)
-				       : helper_answer(EIO, "cannot look for '%s': %s",
-						 request->argument, strerror(errno));
+	if (stat(request->argument, &status) < 0) {
+		if (errno != ENOENT)
+			return helper_answer(EIO, "cannot look for '%s': %s", request->argument,
+				strerror(errno));
+		unlink(record_path(request, path));
+		return helper_answer(0, "none");
+	}
 	why = find_objection(request, &why);
 	if (why)
 		return refuse_file(request, why);

@@ -11,7 +11,6 @@
 #include "base/parallel.h"
 #include "cib/run_record.h"
 #include "cli/common.h"
-#include "cluster/cluster_tools.h"
 #include "cluster/session.h"
 
 static enum exit_code set_managed_save_aside(const char *uri, const char *name)
@@ -61,28 +60,13 @@ enum exit_code saved_memory_check_visible(const xmlNode *primitive)
 		missing, xml_get(primitive, "id"));
 }
 
-/* Without the record of the run, no node resumes a file that this host does not see. */
-static enum exit_code set_snapshot_aside(const char *name, const char *resource)
+/* Without the copy of its record, the file is resumed again if it is renamed back. */
+static enum exit_code set_file_aside(const char *name, const char *directory)
 {
-	const char *directory, *path, *unused;
-	xmlDoc *cib = session_cib();
-	const xmlNode *primitive;
-	char why[REASON_MAX];
+	const char *path = arena_printf("%s/%s.state", directory, name);
+	const char *unused = arena_printf("%s.unused", path);
 	int r;
 
-	if (!cib)
-		return cli_error(0, NULL, "nothing was done: %s", session_why());
-	primitive = cib_find_primitive(xmlDocGetRootElement(cib), resource);
-	if (saved_memory_check_visible(primitive) != EXIT_OK)
-		return EXIT_REFUSED;
-	if (primitive && cib_meta(primitive, RUN_RECORD_NAME) &&
-		cluster_delete_all(arena_printf(RUN_RECORD_XPATH, resource), why) < 0)
-		return cli_error(0, NULL, "nothing was done: %s", why);
-	directory = cib_parameter(primitive, "snapshot");
-	if (!*directory)
-		return EXIT_OK;
-	path = arena_printf("%s/%s.state", directory, name);
-	unused = arena_printf("%s.unused", path);
 	if (rename(path, unused) < 0)
 		return errno == ENOENT
 			       ? EXIT_OK
@@ -92,7 +76,33 @@ static enum exit_code set_snapshot_aside(const char *name, const char *resource)
 	r = file_sync_folder(unused);
 	if (r < 0)
 		return cli_error(-r, NULL, "cannot flush the renaming of '%s'", path);
+	unlink(arena_printf("%s" RUN_RECORD_SUFFIX, path));
 	cli_report(name, "boots at its next start; its saved memory is now '%s'", unused);
+	return EXIT_OK;
+}
+
+/* The new record outdates the files that this host does not see. */
+static enum exit_code set_snapshot_aside(const char *name, const char *resource)
+{
+	xmlDoc *cib = session_cib();
+	const xmlNode *primitive;
+	const char *directory;
+	char why[REASON_MAX];
+	enum exit_code code;
+
+	if (!cib)
+		return cli_error(0, NULL, "nothing was done: %s", session_why());
+	primitive = cib_find_primitive(xmlDocGetRootElement(cib), resource);
+	if (saved_memory_check_visible(primitive) != EXIT_OK)
+		return EXIT_REFUSED;
+	directory = cib_parameter(primitive, "snapshot");
+	code = *directory ? set_file_aside(name, directory) : EXIT_OK;
+	if (code != EXIT_OK || !primitive || !(*directory || cib_meta(primitive, RUN_RECORD_NAME)))
+		return code;
+	if (run_record_renew(resource, true, session_deadline(), why) < 0)
+		return cli_error(0, NULL,
+			"no disk was changed: cannot mark the saved memory of '%s' as outdated: %s",
+			name, why);
 	return EXIT_OK;
 }
 

@@ -67,8 +67,8 @@ is_refused_on() { # NODE FILE
 	[ -s "$2" ]
 }
 
-has_no_record() {
-	! lab run c cibadmin --query --xpath '//nvpair[@name="relevo-run"]'
+has_record() {
+	lab run c cibadmin --query --xpath '//primitive[@id="g1"]//nvpair[@name="relevo-run"]'
 }
 
 setup() {
@@ -76,6 +76,7 @@ setup() {
 }
 
 teardown() {
+	resource --meta --delete-parameter is-managed
 	set_role Stopped
 	rm -f "$STATE"/{.,log/a,log/b}/saved/*
 	resource --cleanup
@@ -105,6 +106,10 @@ teardown() {
 	start_on b
 	set_role Stopped
 	is_refused_on a "$STATE/log/a/saved/g1.state"
+	resource --meta --set-parameter is-managed --parameter-value false
+	run lab run a crm_resource --resource g1 --force-start
+	[[ $status != 0 && $output = *"disks may have changed"* ]] || fail "$output"
+	resource --meta --delete-parameter is-managed
 	rm "$STATE/log/a/saved/g1.state"
 	resource --cleanup
 	start_on a
@@ -117,7 +122,6 @@ teardown() {
 	set_role Stopped
 	resource --delete-parameter snapshot
 	start_on a
-	until_true 20 has_no_record
 	set_role Stopped
 	save_in $SHARED
 	is_refused_on a "$STATE/saved/g1.state"
@@ -145,4 +149,38 @@ teardown() {
 	set_role Stopped
 	lab run b relevo restore "$backup" --replace
 	is_refused_on a "$STATE/log/a/saved/g1.state"
+}
+
+@test "a start that fails on a node without the directory leaves the memory valid" {
+	save_in $LOCAL
+	start_on a
+	first=$(boot)
+	set_role Stopped
+	cp "$STATE/log/b/g1.xml" "$BATS_TEST_TMPDIR"
+	sed -i 's|g1.disk|missing.disk|' "$STATE/log/b/g1.xml"
+	try_start_on b
+	cp "$BATS_TEST_TMPDIR/g1.xml" "$STATE/log/b"
+	run -0 failures
+	[[ $output = *missing.disk* ]] || fail "$output"
+	start_on a
+	[ "$(boot)" = "$first" ]
+}
+
+@test "a VM that was started without a record, as by an earlier release, gets one from its monitor" {
+	save_in $SHARED
+	start_on a
+	resource --meta --delete-parameter relevo-run
+	run ! has_record
+	lab run a sed -i '/^run[ =]/d' /run/relevo/domain-g1
+	until_true 30 has_record
+}
+
+@test "the record is written although another resource has the id that crm_resource would choose" {
+	save_in $SHARED
+	lab run c cibadmin --delete-all --force --xpath '//nvpair[@name="relevo-run"]'
+	lab run c cibadmin --create --scope resources --xml-text '<primitive id="old" class="ocf" provider="pacemaker"
+		type="Dummy"><meta_attributes id="old-meta"><nvpair id="g1-meta_attributes-relevo-run" name="relevo-run"
+		value="1 0"/></meta_attributes></primitive>'
+	start_on a
+	has_record
 }

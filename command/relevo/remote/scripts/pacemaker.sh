@@ -79,7 +79,7 @@ relevo_sum_cluster() (
 	state=$(cibadmin --query --scope configuration)
 	[ "$1" = configuration ] ||
 		state="$state$(crm_mon -1 --exclude=all --include=nodes,resources)$(corosync-quorumtool -s | grep '^Total votes' || :)"
-	printf '%s\n' "$state" | grep -vE '^ *</|id="relevo-(notified|health-)|name="(relevo-last-backup|relevo-run|last-lrm-refresh)"' | cksum | tr -d '\n'
+	printf '%s\n' "$state" | grep -vE '^ *</|id="relevo-(notified|health-|run-)|name="(relevo-last-backup|relevo-run|last-lrm-refresh)"' | cksum | tr -d '\n'
 )
 
 # configuration|all CHECKSUM
