@@ -300,7 +300,7 @@ static enum ocf monitor(void)
 			call.state, call.instance, false);
 	if (call.recurring) {
 		domain_history_sweep(&call);
-		domain_run_record(&call);
+		domain_run_record(call.state, &call.deadline);
 	}
 	return check_guest(&domain);
 }
@@ -426,7 +426,7 @@ static enum ocf start_or_await(void)
 	domain_precedence_end();
 	if (code != OCF_SUCCESS)
 		return code;
-	domain_run_record(&call);
+	domain_run_record(call.state, &call.deadline);
 	r = domain_is_running(&domain, &call.deadline);
 	if (r < 0)
 		return domain_report_unknown(r, &domain, call.state);
@@ -498,6 +498,7 @@ static enum ocf end_guest(struct domain *domain)
 		return kill_guest(domain, &mirrors);
 	begin_replication(domain);
 	keep_config(domain);
+	domain_run_record(call.state, &call.deadline);
 	if (guest.snapshot && !domain_is_deaf(domain, &call.deadline)) {
 		r = domain_save(domain, guest.snapshot, &call.deadline);
 		domain_log_save(r, domain);

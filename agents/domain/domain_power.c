@@ -24,6 +24,7 @@
 #include "domain_lease.h"
 #include "domain_mirrors.h"
 #include "domain_power.h"
+#include "domain_run.h"
 #include "domain_settings.h"
 #include "domain_suspension.h"
 #include "domain_tuning.h"
@@ -519,7 +520,7 @@ static int start_resources(struct domain *domain, const struct deadline *deadlin
  * Restores the guest from its snapshot or, without one, starts it from the XML at `path`. As
  * domain_create().
  */
-static int restore_or_create(struct domain *domain, const char *path,
+static int restore_or_create(struct domain *domain, const char *path, const char *name,
 	const struct deadline *deadline, char ret_notes[DOMAIN_NOTES_MAX])
 {
 	int r = guest.snapshot ? domain_restore(domain, guest.snapshot, deadline) : 0;
@@ -528,6 +529,8 @@ static int restore_or_create(struct domain *domain, const char *path,
 		return 0;
 	if (r == 0 && guest.start_resources)
 		r = start_resources(domain, deadline);
+	if (r == 0)
+		domain_run_begin(name);
 	r = r == 0 ? domain_create(domain, path, deadline, ret_notes) : domain_refusal(r);
 	while (r == DOMAIN_REFUSED && domain_await_lease(domain, deadline))
 		r = domain_create(domain, path, deadline, ret_notes);
@@ -575,7 +578,7 @@ static int start_from(struct domain *domain, const char *path, const char *name,
 					    guest.claim.config, name, deadline) < 0)
 		r = DOMAIN_REFUSED;
 	else
-		r = restore_or_create(domain, path, deadline, ret_notes);
+		r = restore_or_create(domain, path, name, deadline, ret_notes);
 	if (r > 0)
 		clean_up(domain, name);
 	return r;

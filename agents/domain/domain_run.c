@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* domain_run: its key is in the VM's state, so a stop removes it. */
+/* domain_run: its key is in the VM's state, so a stop or a refused start removes it. */
 #include "domain_run.h"
 
-#include <string.h>
 #include <syslog.h>
 
 #include "base/log.h"
@@ -10,28 +9,39 @@
 #include "cib/run_record.h"
 #include "domain_settings.h"
 
-#define RUN_KEY  "run" /* "recorded" or "due" */
-#define CIB_PART 8     /* the record may take an eighth of the time that is left */
+#define RUN_KEY  "run-record"
+#define CIB_PART 8 /* the record may take an eighth of the time that is left */
 
-void domain_run_record(const struct call *call)
+enum renewal { RENEWAL_DONE, RENEWAL_DUE, RENEWAL_FAILED };
+
+static void note_renewal(const char *name, enum renewal renewal)
 {
-	const struct deadline part = deadline_part(&call->deadline, CIB_PART);
+	struct state state;
+
+	if (state_load(&state, name) == 0 && state_set_number(&state, RUN_KEY, renewal) == 0)
+		state_save_changes(&state);
+}
+
+void domain_run_begin(const char *name)
+{
+	if (run_record_resource())
+		note_renewal(name, RENEWAL_DUE);
+}
+
+void domain_run_record(const char *name, const struct deadline *deadline)
+{
+	const struct deadline part = deadline_part(deadline, CIB_PART);
 	const char *resource = run_record_resource();
-	char progress[16] = "", why[REASON_MAX];
+	char why[REASON_MAX];
 	struct state state;
 	int r;
 
-	if (!resource)
-		return;
-	if (call->recurring && state_load(&state, call->state) == 0)
-		state_get(&state, RUN_KEY, progress, sizeof(progress));
-	if (strcmp(progress, "recorded") == 0)
+	if (!resource || state_load(&state, name) < 0 ||
+		state_get_number(&state, RUN_KEY) == RENEWAL_DONE)
 		return;
 	r = run_record_renew(resource, guest.snapshot != NULL, &part, why);
-	if (r < 0 && !*progress)
-		log_line(LOG_WARNING, "cannot mark any saved memory of '%s' as outdated: %s",
+	if (r < 0 && state_get_number(&state, RUN_KEY) == RENEWAL_DUE)
+		log_line(LOG_WARNING, "cannot mark any saved memory of '%s' as outdated yet: %s",
 			resource, why);
-	if (state_load(&state, call->state) == 0 &&
-		state_set(&state, RUN_KEY, r < 0 ? "due" : "recorded") == 0)
-		state_save_changes(&state);
+	note_renewal(name, r < 0 ? RENEWAL_FAILED : RENEWAL_DONE);
 }

@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Renews the record of the VM's run (run_record.h), once in the VM's stay on this node. That comes
- * after the start, so that a failed start leaves the saved memory valid. A stop never does it,
- * because it may run in a partition without quorum.
+ * Renews the record of the VM's run (run_record.h) after a boot, so that a start that libvirt
+ * refuses leaves the saved memory valid. A restore or a migration never writes the record, because
+ * the write aborts the transition, which can restart another VM that is migrating.
  */
 #ifndef RELEVO_DOMAIN_RUN_H
 #define RELEVO_DOMAIN_RUN_H
 
-#include "ocf/agent.h"
+#include "base/deadline.h"
 
-/*
- * For a start that has succeeded, and for each recurring monitor of a running VM. An error fails no
- * action, and the next monitor tries again.
- */
-void domain_run_record(const struct call *call);
+/* Before a boot: notes in the state called `name` that the renewal is due. */
+void domain_run_begin(const char *name);
+
+/* Renews the record if that is due. An error fails no action, and the next action tries again. */
+void domain_run_record(const char *name, const struct deadline *deadline);
 
 #endif

@@ -11,6 +11,8 @@
 #include "base/cleanup.h"
 #include "cib/pacemaker.h"
 
+#define VERSION_PREFIX "1 "
+
 #define XPATH_MAX 1024
 #define RECORD_XPATH                                                                               \
 	"/cib/configuration/resources//primitive[@id='%s']/meta_attributes"                        \
@@ -58,27 +60,50 @@ int run_record_read(const char *resource, const struct deadline *deadline, char 
 	return r < 0 ? r : 0;
 }
 
+/* getrandom() does not keep failing once the system has booted. */
+void run_record_create(char ret[RUN_RECORD_MAX])
+{
+	unsigned long long number;
+
+	while (getrandom(&number, sizeof(number), 0) != sizeof(number))
+		continue;
+	snprintf(ret, RUN_RECORD_MAX, VERSION_PREFIX "%016llx", number);
+}
+
+/* A write without quorum would make this partition's CIB replace that of the majority. */
+static int require_quorum(const struct deadline *deadline, char why[REASON_MAX])
+{
+	const char *argv[] = { "crm_node", "--quorum", NULL };
+	auto_free char *text = NULL;
+	int r = run_record_tool(argv, deadline, &text, why);
+
+	if (r < 0)
+		return r;
+	if (r == 1 && *text == '1')
+		return 0;
+	snprintf(why, REASON_MAX, "this node has no quorum");
+	return -EAGAIN;
+}
+
 int run_record_renew(
 	const char *resource, bool saves, const struct deadline *deadline, char why[REASON_MAX])
 {
-	char value[RUN_RECORD_MAX], set[RUN_RECORD_MAX];
+	char value[RUN_RECORD_MAX], set[sizeof(RUN_RECORD_NAME) + RUN_RECORD_MAX];
 	const char *argv[] = { "crm_resource", "--resource", resource, "--meta", "--set-parameter",
 		RUN_RECORD_NAME, "--parameter-value", value, NULL, set, NULL };
-	unsigned long long number;
 	int r = run_record_read(resource, deadline, value, why);
 	bool is_first = !*value;
 
 	if (r < 0 || (is_first && !saves))
 		return r;
-	if (getrandom(&number, sizeof(number), 0) != sizeof(number)) {
-		snprintf(why, REASON_MAX, "the kernel provides no random number");
-		return -EIO;
-	}
-	snprintf(value, sizeof(value), "1 %016llx", number);
+	r = require_quorum(deadline, why);
+	if (r < 0)
+		return r;
+	run_record_create(value);
 	r = run_record_tool(argv, deadline, NULL, why);
 	/* A renamed resource keeps its ids, so it may have the one that crm_resource chooses. */
 	if (r == -EIO && is_first) {
-		snprintf(set, sizeof(set), RUN_RECORD_NAME "-%016llx", number);
+		snprintf(set, sizeof(set), RUN_RECORD_NAME "-%s", value + strlen(VERSION_PREFIX));
 		argv[ARRAY_SIZE(argv) - 3] = "--set-name";
 		r = run_record_tool(argv, deadline, NULL, why);
 	}

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * A VM's saved memory fits its disks only until the VM runs again, on any node. So the resource
- * gets a new random record whenever the VM has begun to run on a node. A save keeps a copy of the
- * record, and a restore requires that copy to be current.
+ * A VM's saved memory fits its disks only until they change. A VM that resumes its memory removes
+ * the file, but one that boots may have missed it. So the resource gets a new random record at each
+ * boot, and whenever its disks get other data. A save keeps a copy of the record, and a restore
+ * requires that copy to be current.
  */
 #ifndef RELEVO_RUN_RECORD_H
 #define RELEVO_RUN_RECORD_H
@@ -29,9 +30,12 @@ const char *run_record_resource(void);
 int run_record_read(const char *resource, const struct deadline *deadline, char ret[RUN_RECORD_MAX],
 	char why[REASON_MAX]);
 
+/* A record that no resource has had. */
+void run_record_create(char ret[RUN_RECORD_MAX]);
+
 /*
- * Outdates all saved memory of the resource. A resource without a record gets its first one only
- * if it `saves` its memory. Same result.
+ * Outdates all saved memory of the resource, which needs quorum. A resource without a record gets
+ * its first one only if it `saves` its memory. Same result.
  */
 int run_record_renew(
 	const char *resource, bool saves, const struct deadline *deadline, char why[REASON_MAX]);

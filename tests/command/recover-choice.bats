@@ -41,6 +41,22 @@ keeps() { # RUN-ON KEPT DISCARDED
 @test "--keep=a on b discards b" { keeps b a b; }
 @test "--keep=b on b discards a" { keeps b b a; }
 
+@test "a VM's saved memory is outdated after its stop, and no other VM gets a record" {
+	add_drbd r0 split
+	add_vm web r0 b
+	add_vm accounts r0 b
+	write_cib
+	crm_resource --resource web --set-parameter snapshot --parameter-value /srv/saved
+	set_meta web relevo-run '1 0'
+	relevo recover web --keep=a --print >plan
+	run -0 sh -c "grep -o 'relevo_replica_await_secondary r0\|set-parameter relevo-run' plan | xargs"
+	[ "$output" = 'relevo_replica_await_secondary r0 set-parameter relevo-run' ] || fail "$output"
+	run -0 relevo recover web --keep=a --yes
+	output_has "remove its .state file in '/srv/saved'"
+	[ "$(grep -c 'name="relevo-run"' cib.xml)" = 1 ]
+	grep -E 'name="relevo-run" value="1 [0-9a-f]{16}"' cib.xml
+}
+
 proposes() { # KEPT DISCARDED
 	add_drbd r0 split
 	add_vm web r0 "$1"

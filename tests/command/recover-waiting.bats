@@ -17,6 +17,17 @@ add_unlinked() { # RESOURCE
 	record_handler_calls
 }
 
+@test "memory that the other host may have saved is outdated before the replica is accepted" {
+	add_unlinked r0
+	add_starting_vm web r0 b
+	write_cib
+	crm_resource --resource web --set-parameter snapshot --parameter-value /srv/saved
+	run -0 relevo recover --without=b --print
+	[[ $output = *'set-parameter relevo-run'*'relevo_replicas_accept web'* ]] || fail "$output"
+	relevo recover --without=b --yes
+	grep 'name="relevo-run"' cib.xml
+}
+
 @test "without the replication link, either host can continue, and only waiting VMs are touched" {
 	add_unlinked r0
 	add_starting_vm web r0 b

@@ -12,6 +12,7 @@
 #include "cib/run_record.h"
 #include "cli/common.h"
 #include "cluster/session.h"
+#include "remote/cib_edits.h"
 
 static enum exit_code set_managed_save_aside(const char *uri, const char *name)
 {
@@ -81,6 +82,33 @@ static enum exit_code set_file_aside(const char *name, const char *directory)
 	return EXIT_OK;
 }
 
+static bool may_have_memory(const xmlNode *primitive)
+{
+	return primitive && cib_kind(primitive) == KIND_GUEST &&
+	       (*cib_parameter(primitive, "snapshot") || cib_meta(primitive, RUN_RECORD_NAME));
+}
+
+struct commands saved_memory_outdate(const xmlNode *resource)
+{
+	struct commands commands = { 0 };
+
+	cib_each_part (part, resource) {
+		const char *directory = cib_parameter(part, "snapshot");
+		char *record = arena_alloc(RUN_RECORD_MAX);
+
+		if (!may_have_memory(part))
+			continue;
+		run_record_create(record);
+		shell_append(&commands,
+			edit_meta(EDIT_QUIET, xml_get(part, "id"), RUN_RECORD_NAME, record));
+		if (*directory)
+			cli_report(xml_get(part, "id"),
+				"its saved memory may not fit the recovered disks: if it does not start afterwards, remove its .state file in '%s' to boot it",
+				directory);
+	}
+	return commands;
+}
+
 /* The new record outdates the files that this host does not see. */
 static enum exit_code set_snapshot_aside(const char *name, const char *resource)
 {
@@ -97,12 +125,12 @@ static enum exit_code set_snapshot_aside(const char *name, const char *resource)
 		return EXIT_REFUSED;
 	directory = cib_parameter(primitive, "snapshot");
 	code = *directory ? set_file_aside(name, directory) : EXIT_OK;
-	if (code != EXIT_OK || !primitive || !(*directory || cib_meta(primitive, RUN_RECORD_NAME)))
+	if (code != EXIT_OK || !may_have_memory(primitive))
 		return code;
 	if (run_record_renew(resource, true, session_deadline(), why) < 0)
-		return cli_error(0, NULL,
-			"no disk was changed: cannot mark the saved memory of '%s' as outdated: %s",
-			name, why);
+		cli_report(name,
+			"remove any saved memory that other hosts have of it, because it cannot be marked as outdated: %s",
+			why);
 	return EXIT_OK;
 }
 

@@ -83,19 +83,17 @@ teardown() {
 	lab wait-idle
 }
 
-@test "memory in a shared directory is resumed on the other node, and a copy of it is then refused" {
+@test "memory in a shared directory is resumed on the other node, without a write to the CIB" {
 	save_in $SHARED
 	start_on a
 	first=$(boot)
 	set_role Stopped
-	cp -a "$STATE/saved" "$BATS_TEST_TMPDIR"
+	record=$(has_record)
 	start_on b
 	[ "$(boot)" = "$first" ]
 	[ -z "$(ls "$STATE/saved")" ]
 	no_failure
-	set_role Stopped
-	cp -a "$BATS_TEST_TMPDIR/saved" "$STATE"
-	is_refused_on b "$STATE/saved/g1.state"
+	[ "$(has_record)" = "$record" ]
 }
 
 @test "memory that only one node sees is refused after the VM has run on the other" {
@@ -166,13 +164,17 @@ teardown() {
 	[ "$(boot)" = "$first" ]
 }
 
-@test "a VM that was started without a record, as by an earlier release, gets one from its monitor" {
+@test "a node that starts the VM without quorum leaves the record to a later monitor" {
 	save_in $SHARED
-	start_on a
-	resource --meta --delete-parameter relevo-run
+	lab run c cibadmin --delete-all --force --xpath '//nvpair[@name="relevo-run"]'
+	printf '#!/bin/sh\necho 0\n' | install /dev/stdin "$STATE/no-quorum"
+	lab run a mount --bind /run/lab/no-quorum /usr/sbin/crm_node
+	try_start_on a
 	run ! has_record
-	lab run a sed -i '/^run[ =]/d' /run/relevo/domain-g1
+	lab run a umount -l /usr/sbin/crm_node
+	no_failure
 	until_true 30 has_record
+	[ "$(grep -ac 'cannot mark any saved memory.*no quorum' "$STATE/log/a/messages")" = 1 ]
 }
 
 @test "the record is written although another resource has the id that crm_resource would choose" {

@@ -23,6 +23,7 @@
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "report/cold_start.h"
+#include "storage/saved_memory.h"
 
 #define CHECK_TIMEOUT_MS 60000
 
@@ -158,8 +159,8 @@ static bool plan_service(struct takeover *takeover, const struct cluster_service
 	}
 	if (takeover->is_peer_member && !plan_peer_check(takeover, service->name, &resources))
 		return false;
-	step = plan_add_step(
-		plan, plan->self, "relevo_replicas_accept %s %p", service->name, &resources);
+	step = plan_add_commands(plan, plan->self, saved_memory_outdate(service->resource));
+	shell_add(&step->run, "relevo_replicas_accept %s %p", service->name, &resources);
 	step->title = arena_printf("accepting the replicas of %s", service->name);
 	/* In the same step, which has ended before this unless all replicas here are complete. */
 	if (is_moving_here(takeover, service)) {

@@ -17,6 +17,7 @@
 #include "remote/plan.h"
 #include "remote/shell.h"
 #include "storage/remaining_replica.h"
+#include "storage/saved_memory.h"
 
 #define RECORD_VERSION "1 "
 #define BAN_PREFIX     "relevo-recover-"
@@ -208,9 +209,24 @@ static void plan_stop(struct recovery *recovery)
 			&step->run, "relevo_replica_await_secondary %s", scope_resource(scope, i));
 }
 
+/* After the stop, which may have saved a VM's memory on the side that is discarded. */
+static void plan_outdate_memory(struct recovery *recovery)
+{
+	const struct scope *scope = &recovery->scope;
+	struct commands commands = { 0 };
+
+	for (int i = 0; i < scope->users; i++)
+		shell_append(&commands, saved_memory_outdate(scope->user[i]->resource));
+	for (int i = 0; i < scope->dependents; i++)
+		shell_append(&commands, saved_memory_outdate(scope->dependent[i]->resource));
+	if (commands.text)
+		plan_add_commands(&recovery->plan, recovery->plan.self, commands);
+}
+
 void recovery_plan_discard(struct recovery *recovery)
 {
 	plan_stop(recovery);
+	plan_outdate_memory(recovery);
 	replica_plan_discard(&recovery->plan, recovery->proof,
 		write_record(recovery, RECOVERY_DISCARDING, recovery->kept->host));
 }
