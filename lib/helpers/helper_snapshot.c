@@ -53,6 +53,9 @@ static void copy_record(const struct virt_request *request)
 	if (!resource)
 		return;
 	r = run_record_read(resource, &deadline, record, why);
+	/* A boot without the parameter renews only a record that exists. */
+	if (r == 0 && !*record && run_record_renew(resource, true, &deadline, why) == 0)
+		r = run_record_read(resource, &deadline, record, why);
 	if (r == 0) {
 		r = file_write(path, record, strlen(record), 0600);
 		snprintf(why, sizeof(why), "%s", r == -ELOOP ? FILE_LINK_HINT : strerror(-r));

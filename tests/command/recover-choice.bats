@@ -52,7 +52,7 @@ keeps() { # RUN-ON KEPT DISCARDED
 	run -0 sh -c "grep -o 'relevo_replica_await_secondary r0\|set-parameter relevo-run' plan | xargs"
 	[ "$output" = 'relevo_replica_await_secondary r0 set-parameter relevo-run' ] || fail "$output"
 	run -0 relevo recover web --keep=a --yes
-	output_has "remove its .state file in '/srv/saved'"
+	output_has "will refuse any saved memory in '/srv/saved'"
 	[ "$(grep -c 'name="relevo-run"' cib.xml)" = 1 ]
 	grep -E 'name="relevo-run" value="1 [0-9a-f]{16}"' cib.xml
 }

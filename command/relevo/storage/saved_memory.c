@@ -103,7 +103,7 @@ struct commands saved_memory_outdate(const xmlNode *resource)
 			edit_meta(EDIT_QUIET, xml_get(part, "id"), RUN_RECORD_NAME, record));
 		if (*directory)
 			cli_report(xml_get(part, "id"),
-				"its saved memory may not fit the recovered disks: if it does not start afterwards, remove its .state file in '%s' to boot it",
+				"will refuse any saved memory in '%s': remove its .state file there to boot it, or only its .state.run file if you are certain that the recovery leaves its disks as they were",
 				directory);
 	}
 	return commands;

@@ -114,9 +114,10 @@ teardown() {
 	[ "$(boot)" != "$first" ]
 }
 
-@test "memory is refused after the VM has run without the parameter" {
+@test "memory is refused after the VM has run without the parameter, also if it was booted without a record" {
 	save_in $SHARED
 	start_on a
+	resource --meta --delete-parameter relevo-run
 	set_role Stopped
 	resource --delete-parameter snapshot
 	start_on a
