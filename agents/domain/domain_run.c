@@ -2,6 +2,7 @@
 /* domain_run: its key is in the VM's state, so a stop or a refused start removes it. */
 #include "domain_run.h"
 
+#include <errno.h>
 #include <syslog.h>
 
 #include "base/log.h"
@@ -41,7 +42,10 @@ void domain_run_record(const char *name, const struct deadline *deadline)
 		return;
 	r = run_record_renew(resource, guest.snapshot != NULL, &part, why);
 	if (r < 0 && state_get_number(&state, RUN_KEY) == RENEWAL_DUE)
-		log_line(LOG_WARNING, "cannot mark any saved memory of '%s' as outdated yet: %s",
+		log_line(LOG_WARNING, "cannot mark any saved memory of '%s' as outdated: %s",
 			resource, why);
+	/* A lasting error, such as a denied access, must not burden the monitors of other VMs. */
+	if (!guest.snapshot && r != -EAGAIN && r != -ETIMEDOUT)
+		r = 0;
 	note_renewal(name, r < 0 ? RENEWAL_FAILED : RENEWAL_DONE);
 }

@@ -34,8 +34,8 @@ int run_record_read(const char *resource, const struct deadline *deadline, char 
 void run_record_create(char ret[RUN_RECORD_MAX]);
 
 /*
- * Outdates all saved memory of the resource, which needs quorum. A resource without a record gets
- * its first one only if it `saves` its memory. Same result.
+ * Outdates all saved memory of the resource, or returns -EAGAIN without quorum. A resource without
+ * a record gets its first one only if it `saves` its memory. Same result.
  */
 int run_record_renew(
 	const char *resource, bool saves, const struct deadline *deadline, char why[REASON_MAX]);
