@@ -307,9 +307,9 @@ const struct param domain_params[] = {
 		.text = "Directory in which a stop saves the guest's memory, as NAME.state. The "
 			"next start restores the guest from this file and removes the file. If "
 			"the restore fails, every start fails until an administrator removes the "
-			"file. Under Pacemaker, the restore also fails if the guest has run since "
-			"the save. All nodes should see the same directory, and without Pacemaker "
-			"they must. A start fails on a node where the directory's file system of "
+			"file. Under Pacemaker, the restore also fails if the guest has booted "
+			"since the save. All nodes must see the same directory, without an older "
+			"file of the guest. A start fails on a node where the directory's file system of "
 			"/etc/fstab is not mounted. A save that takes more than half of the stop "
 			"timeout is aborted, and the guest is shut down. Cannot be used with force_stop.",
 	},
