@@ -5,6 +5,7 @@
 # saved-memory-cluster: saved memory is resumed only if the VM has not run since, wherever that was.
 load ../../support/stamped.bash
 
+# shellcheck disable=SC2034 # stamped.bash reads it
 GUESTS=(g1)
 SHARED=/run/lab/saved
 LOCAL=/var/log/saved
