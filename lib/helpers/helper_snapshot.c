@@ -49,7 +49,7 @@ static void copy_record(const struct virt_request *request)
 	char path[RECORD_PATH_MAX], record[RUN_RECORD_MAX], why[REASON_MAX];
 	int r;
 
-	unlink(record_path(request, path));
+	file_remove(record_path(request, path));
 	if (!resource)
 		return;
 	r = run_record_read(resource, &deadline, record, why);
@@ -182,7 +182,7 @@ static int remove_and_resume(virDomainPtr domain, const struct virt_request *req
 		virDomainDestroy(domain);
 		return refuse_file(request, strerror(error));
 	}
-	unlink(record_path(request, path));
+	file_remove(record_path(request, path));
 	if (virDomainResume(domain) < 0)
 		return virt_answer_error();
 	return helper_answer(0, "restored");
@@ -193,7 +193,7 @@ static int do_restore(const struct virt_request *request)
 	struct stat status;
 	virDomainPtr domain;
 	const char *why;
-	char missing[PATH_MAX], problem[REASON_MAX], path[RECORD_PATH_MAX];
+	char missing[PATH_MAX], problem[REASON_MAX];
 	int r;
 
 	/* If the guest booted here, another node would later resume that memory on the changed
@@ -202,13 +202,10 @@ static int do_restore(const struct virt_request *request)
 		return helper_answer(EIO,
 			"cannot look for its saved memory: '%s' of /etc/fstab is not mounted (mount it)",
 			missing);
-	if (stat(request->argument, &status) < 0) {
-		if (errno != ENOENT)
-			return helper_answer(EIO, "cannot look for '%s': %s", request->argument,
-				strerror(errno));
-		unlink(record_path(request, path));
-		return helper_answer(0, "none");
-	}
+	if (stat(request->argument, &status) < 0)
+		return errno == ENOENT ? helper_answer(0, "none")
+				       : helper_answer(EIO, "cannot look for '%s': %s",
+						 request->argument, strerror(errno));
 	why = find_objection(request, &why);
 	if (why)
 		return refuse_file(request, why);

@@ -77,7 +77,7 @@ static enum exit_code set_file_aside(const char *name, const char *directory)
 	r = file_sync_folder(unused);
 	if (r < 0)
 		return cli_error(-r, NULL, "cannot flush the renaming of '%s'", path);
-	unlink(arena_printf("%s" RUN_RECORD_SUFFIX, path));
+	file_remove(arena_printf("%s" RUN_RECORD_SUFFIX, path));
 	cli_report(name, "boots at its next start; its saved memory is now '%s'", unused);
 	return EXIT_OK;
 }
