@@ -70,6 +70,7 @@ all_run_on() { # NODE
 	note "all 20 run after $(($(now) - began)) ms; pause of the surviving writer: $(longest_pause) ms"
 	lost_no_record $A $B 1
 	restore_bmc $A
+	clear_bmc_failure $A
 	power_on $A
 	go_home
 	has_ended $B 0
@@ -90,6 +91,7 @@ all_run_on() { # NODE
 	[ "$(fenced_at $B)" -gt "$(last_end $B)" ]
 	lost_no_record $B $A 2
 	restore_bmc $B
+	clear_bmc_failure $B $A
 	lab heal $B
 	go_home
 	has_ended $A 1

@@ -20,11 +20,6 @@ votes_are() { # NODE OWN EXPECTED
 		grep -qE "^ +0 +[01] +Qdevice( \(votes $(($2 == 1))\))?\$" "$STATE/votes" && grep -q '^Quorate: *Yes' "$STATE/votes"
 }
 
-# The start or the monitor of a fence device fails while its BMC is away, and status lists that for ten minutes.
-clear_bmc_failure() { # NODE
-	on $B crm_resource --cleanup --resource "fence-$1" </dev/null
-}
-
 @test "without the option join warns, and status and doctor say that site failover is manual" {
 	grep "^warning: .*failover is manual (relevo join $B --watchdog" "$STATE/joined"
 	run ! on $A systemctl is-enabled sbd

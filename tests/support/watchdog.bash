@@ -214,6 +214,11 @@ restore_bmc() { # NODE
 	lab run client sh -c "cd /run/lab/bmc-$1 && setsid -f ipmi_sim -n -c lan.conf -f sim.emu -s state >>out 2>&1 </dev/null"
 }
 
+# The start or the monitor of a fence device fails while its BMC is away, and status lists that for ten minutes.
+clear_bmc_failure() { # NODE [ON]
+	on "${2-$B}" crm_resource --cleanup --resource "fence-$1" </dev/null
+}
+
 power_off() { # NODE
 	touch "$STATE/dark-$1"
 	lab kill "$1"
