@@ -22,21 +22,15 @@
 	"/cib/status/node_state[@uname='%s']/lrm/lrm_resources/lrm_resource[@id='%s']"             \
 	"/lrm_rsc_op[@operation='stop'][@rc-code!=0]"
 
-/* Returns 1 and the first line of the output, 0 if there is no such value, or -errno and `why`. */
-static int run_tool(const char *const argv[], const struct deadline *deadline, char **ret_line,
+/* As pacemaker_ask(), for a tool that prints one value. */
+static int read_value(const char *const argv[], const struct deadline *deadline, char **ret_value,
 	char why[REASON_MAX])
 {
-	struct pacemaker_call call = { .argv = argv };
-	int r = pacemaker_run(&call, deadline, ret_line);
+	int r = pacemaker_ask(argv, deadline, ret_value, why);
 
-	memcpy(why, call.why, REASON_MAX);
-	if (r == PACEMAKER_NO_SUCH)
-		return 0;
-	if (r != PACEMAKER_DONE)
-		return r < 0 ? r : -EIO;
-	if (ret_line)
-		(*ret_line)[strcspn(*ret_line, "\n")] = '\0';
-	return 1;
+	if (r == 1 && ret_value)
+		(*ret_value)[strcspn(*ret_value, "\n")] = '\0';
+	return r;
 }
 
 static int read_attribute(
@@ -45,7 +39,7 @@ static int read_attribute(
 	const char *argv[] = { "crm_attribute", "--lifetime", "reboot", "--name", name, "--query",
 		"--quiet", NULL };
 
-	return run_tool(argv, deadline, ret_value, why);
+	return read_value(argv, deadline, ret_value, why);
 }
 
 /* The scheduler reads the CIB, which the attribute manager writes a little later. */
@@ -57,7 +51,7 @@ static int set_attribute(const char *prefix, const char *resource, const char *v
 	int r;
 
 	snprintf(name, sizeof(name), ATTRIBUTE_FORMAT, prefix, resource);
-	r = run_tool(argv, deadline, NULL, why);
+	r = pacemaker_ask(argv, deadline, NULL, why);
 	while (r >= 0 && deadline_left(deadline) > 0) {
 		auto_free char *stored = NULL;
 
@@ -80,7 +74,7 @@ static int may_expire(const char *resource, long long elapsed_ms, const struct d
 		"failure-timeout", NULL };
 	auto_free char *timeout = NULL;
 	long timeout_ms = 0;
-	int r = run_tool(argv, deadline, &timeout, why);
+	int r = read_value(argv, deadline, &timeout, why);
 
 	if (r <= 0)
 		return r;
@@ -113,7 +107,7 @@ static int find_stop(const char *resource, const char *node, const struct deadli
 	int r;
 
 	snprintf(xpath, sizeof(xpath), STOP_XPATH, node, resource);
-	while ((r = run_tool(argv, &half, NULL, why)) < 0 && deadline_left(&half) > POLL_MS)
+	while ((r = pacemaker_ask(argv, &half, NULL, why)) < 0 && deadline_left(&half) > POLL_MS)
 		deadline_pause(&half, POLL_MS);
 	return r;
 }
@@ -140,6 +134,6 @@ int migration_expiry_probe(const char *resource, const char *target, long long e
 		log_line(LOG_WARNING,
 			"the refresh on %s may erase a failed stop: %s (check with virsh list that the VM runs on only one host)",
 			target, why);
-	r = run_tool(argv, deadline, NULL, why);
+	r = pacemaker_ask(argv, deadline, NULL, why);
 	return r < 0 ? r : 0;
 }

@@ -61,6 +61,18 @@ int pacemaker_run(struct pacemaker_call *call, const struct deadline *deadline, 
 	return (int)read_end(&child);
 }
 
+int pacemaker_ask(const char *const argv[], const struct deadline *deadline, char **ret_text,
+	char why[REASON_MAX])
+{
+	struct pacemaker_call call = { .argv = argv };
+	int r = pacemaker_run(&call, deadline, ret_text);
+
+	memcpy(why, call.why, REASON_MAX);
+	if (r == PACEMAKER_DONE || r == PACEMAKER_NO_SUCH)
+		return r == PACEMAKER_DONE;
+	return r < 0 ? r : -EIO;
+}
+
 bool pacemaker_own_name(char *ret, size_t size, const struct deadline *deadline)
 {
 	const char *argv[] = { "crm_node", "--name", NULL };

@@ -41,6 +41,13 @@ struct pacemaker_call {
  */
 int pacemaker_run(struct pacemaker_call *call, const struct deadline *deadline, char **ret_text);
 
+/*
+ * For a caller that needs no details: 1 and the output as above, 0 if there is no such resource,
+ * attribute or element, or -errno and `why`.
+ */
+int pacemaker_ask(const char *const argv[], const struct deadline *deadline, char **ret_text,
+	char why[REASON_MAX]);
+
 /* The cluster's name for this node, which the host's name need not be. False: it does not tell. */
 bool pacemaker_own_name(char *ret, size_t size, const struct deadline *deadline);
 

@@ -6,9 +6,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
 
 #include "base/cleanup.h"
+#include "base/random.h"
 #include "cib/pacemaker.h"
 
 #define VERSION_PREFIX "1 "
@@ -27,19 +27,6 @@ const char *run_record_resource(void)
 	return getenv("OCF_RESOURCE_INSTANCE");
 }
 
-/* Returns 1, 0 if the CIB has no such element, or -errno and `why`. */
-static int run_record_tool(const char *const argv[], const struct deadline *deadline,
-	char **ret_text, char why[REASON_MAX])
-{
-	struct pacemaker_call call = { .argv = argv };
-	int r = pacemaker_run(&call, deadline, ret_text);
-
-	memcpy(why, call.why, REASON_MAX);
-	if (r == PACEMAKER_DONE || r == PACEMAKER_NO_SUCH)
-		return r == PACEMAKER_DONE;
-	return r < 0 ? r : -EIO;
-}
-
 int run_record_read(const char *resource, const struct deadline *deadline, char ret[RUN_RECORD_MAX],
 	char why[REASON_MAX])
 {
@@ -51,7 +38,7 @@ int run_record_read(const char *resource, const struct deadline *deadline, char 
 
 	*ret = '\0';
 	snprintf(xpath, sizeof(xpath), RECORD_XPATH, resource);
-	r = run_record_tool(argv, deadline, &text, why);
+	r = pacemaker_ask(argv, deadline, &text, why);
 	value = r == 1 ? strstr(text, " value=\"") : NULL;
 	if (value) {
 		value = strchr(value, '"') + 1;
@@ -60,13 +47,11 @@ int run_record_read(const char *resource, const struct deadline *deadline, char 
 	return r < 0 ? r : 0;
 }
 
-/* getrandom() does not keep failing once the system has booted. */
 void run_record_create(char ret[RUN_RECORD_MAX])
 {
 	unsigned long long number;
 
-	while (getrandom(&number, sizeof(number), 0) != sizeof(number))
-		continue;
+	random_fill(&number, sizeof(number));
 	snprintf(ret, RUN_RECORD_MAX, VERSION_PREFIX "%016llx", number);
 }
 
@@ -75,7 +60,7 @@ static int require_quorum(const struct deadline *deadline, char why[REASON_MAX])
 {
 	const char *argv[] = { "crm_node", "--quorum", NULL };
 	auto_free char *text = NULL;
-	int r = run_record_tool(argv, deadline, &text, why);
+	int r = pacemaker_ask(argv, deadline, &text, why);
 
 	if (r < 0)
 		return r;
@@ -100,12 +85,12 @@ int run_record_renew(
 	if (r < 0)
 		return r;
 	run_record_create(value);
-	r = run_record_tool(argv, deadline, NULL, why);
+	r = pacemaker_ask(argv, deadline, NULL, why);
 	/* A renamed resource keeps its ids, so it may have the one that crm_resource chooses. */
 	if (r == -EIO && is_first) {
 		snprintf(set, sizeof(set), RUN_RECORD_NAME "-%s", value + strlen(VERSION_PREFIX));
 		argv[ARRAY_SIZE(argv) - 3] = "--set-name";
-		r = run_record_tool(argv, deadline, NULL, why);
+		r = pacemaker_ask(argv, deadline, NULL, why);
 	}
 	return r < 0 ? r : 0;
 }

@@ -45,9 +45,30 @@ static void test_words(void)
 	same_text(text, "half\n", "and what it printed before");
 }
 
+static int ask(const char *script, char **ret_text, char why[REASON_MAX])
+{
+	const char *argv[] = { "sh", "-c", script, NULL };
+	struct deadline deadline = deadline_in(60000);
+
+	return pacemaker_ask(argv, &deadline, ret_text, why);
+}
+
+static void test_ask(void)
+{
+	auto_free char *text = NULL;
+	char why[REASON_MAX];
+
+	same(ask("echo one; echo two", &text, why), 1, "a question with an answer");
+	same_text(text, "one\ntwo\n", "... returns all of it");
+	same(ask("exit 105", NULL, why), 0, "a missing element is no error");
+	same(ask("exit 102", NULL, why), -EIO, "a missing Pacemaker is not a missing element");
+	same_text(why, "sh exited with 102", "... and has a reason");
+}
+
 int main(void)
 {
 	test_ends();
 	test_words();
+	test_ask();
 	return done();
 }

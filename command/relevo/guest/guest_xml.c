@@ -2,8 +2,7 @@
 /* guest_xml: reads and edits domain XML (libvirt.org/formatdomain.html) with libxml2. */
 #include "guest/guest_xml.h"
 
-#include <sys/random.h>
-
+#include "base/random.h"
 #include "cli/common.h"
 #include "cli/xml_edit.h"
 #include "guest/vm_definition.h"
@@ -39,18 +38,11 @@ int guest_xml_read(const char *text, size_t size, struct guest_xml *ret)
 	return 0;
 }
 
-/* getrandom() does not keep failing once the system has booted. */
-static void fill_random(unsigned char *bytes, size_t size)
-{
-	while (getrandom(bytes, size, 0) != (ssize_t)size)
-		;
-}
-
 void guest_new_uuid(char ret[37])
 {
 	unsigned char bytes[16];
 
-	fill_random(bytes, sizeof(bytes));
+	random_fill(bytes, sizeof(bytes));
 	bytes[6] = (bytes[6] & 0x0f) | 0x40; /* version 4, RFC 9562 */
 	bytes[8] = (bytes[8] & 0x3f) | 0x80;
 	for (int i = 0, at = 0; i < 16; i++)
@@ -62,7 +54,7 @@ const char *guest_new_mac(const char *prefix)
 {
 	unsigned char bytes[3];
 
-	fill_random(bytes, sizeof(bytes));
+	random_fill(bytes, sizeof(bytes));
 	return arena_printf("%s:%02x:%02x:%02x", prefix, bytes[0], bytes[1], bytes[2]);
 }
 
