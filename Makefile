@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # relevo: finds the programs, builds everything under build/, tests, demo, install.
 
-VERSION := 0.38.10
+VERSION := 0.38.11
 B       ?= build
 PREFIX  ?= /usr
 DESTDIR ?=

@@ -42,7 +42,8 @@ void domain_run_record(const char *name, const struct deadline *deadline)
 		return;
 	r = run_record_renew(resource, guest.snapshot != NULL, &part, why);
 	if (r < 0 && state_get_number(&state, RUN_KEY) == RENEWAL_DUE)
-		log_line(LOG_WARNING, "cannot mark any saved memory of '%s' as outdated: %s",
+		log_line(LOG_WARNING,
+			"cannot mark any saved memory of '%s' as outdated: %s (remove any .state file that an earlier stop has left of it, on all nodes)",
 			resource, why);
 	/* A lasting error, such as a denied access, must not burden the monitors of other VMs. */
 	if (!guest.snapshot && r != -EAGAIN && r != -ETIMEDOUT)

@@ -62,7 +62,7 @@ static void copy_record(const struct virt_request *request)
 	}
 	if (r < 0)
 		log_line(LOG_WARNING,
-			"cannot write '%s', so the saved memory is resumed even if the guest runs in between: %s",
+			"cannot write '%s', so the saved memory is resumed even if the guest runs in between: %s (remove the .state file if the guest boots without it)",
 			path, why);
 }
 
