@@ -131,9 +131,8 @@ static enum ocf report_condition(struct domain *domain, enum domain_condition co
 /* True if a start from the guest's file would lack what the guest has written since a snapshot. */
 static bool is_diverted(struct domain *domain, const struct deadline *deadline)
 {
-	return call.check_level >= 10 && !call.fault.code && guest.claim.config &&
-	       !guest.save_config && !guest.sync_config &&
-	       domain_is_diverted(domain, guest.claim.config, deadline);
+	return !call.fault.code && guest.claim.config && !guest.save_config && !guest.sync_config &&
+	       domain_is_diverted(domain, guest.claim.config, call.check_level >= 10, deadline);
 }
 
 /* Goes on with a change of mirrors that a reload could not end. True if it is unfinished still. */

@@ -415,12 +415,19 @@ static void domain_mark_config(
 	domain_ask_helper(domain, "config", "mark", path, deadline, NULL);
 }
 
-bool domain_is_diverted(struct domain *domain, const char *path, const struct deadline *deadline)
+bool domain_is_diverted(
+	struct domain *domain, const char *path, bool may_ask, const struct deadline *deadline)
 {
+	char status[PATH_MAX];
+	const char *const fields[] = { path, "overlay", status, NULL };
 	struct answer answer;
+	int r = 1;
 
-	if (domain_ask_helper(domain, "config", "overlay", path, deadline, &answer) != 0 ||
-		!answer.text[0])
+	if (may_ask)
+		r = domain_ask_helper(domain, "config", "overlay", path, deadline, &answer);
+	else if (domain->process.pid && domain_status_has_overlay(domain->name, status))
+		r = domain_run_helper(domain, "xml", fields, deadline, &answer);
+	if (r != 0 || !answer.text[0])
 		return false;
 	domain_fail(domain, 0, "%s", answer.text);
 	return true;

@@ -70,9 +70,10 @@ int domain_keep_config(
 
 /*
  * True if the guest writes to an overlay since an external snapshot, which the file at `path` does
- * not name. `why` says which.
+ * not name. `why` says which. Unless it `may_ask` libvirt, it sees only guests of this node's qemu.
  */
-bool domain_is_diverted(struct domain *domain, const char *path, const struct deadline *deadline);
+bool domain_is_diverted(
+	struct domain *domain, const char *path, bool may_ask, const struct deadline *deadline);
 
 /*
  * A snapshot is the memory of a stopped guest, in the file FOLDER/NAME.state, as VirtualDomain has

@@ -7,6 +7,7 @@
 #ifndef RELEVO_GUEST_STATUS_H
 #define RELEVO_GUEST_STATUS_H
 
+#include <limits.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
@@ -14,6 +15,9 @@
 /* The folders of qemu's driver and of Xen's. */
 #define DOMAIN_STATUS_DIR "/run/libvirt/qemu"
 #define DOMAIN_STATUS_XEN "/run/libvirt/libxl"
+
+/* Such a file holds the guest's whole XML, and more. */
+#define DOMAIN_STATUS_WHOLE_MAX (16 << 20)
 
 /* Both words are libvirt's own: lower case letters, digits, '-' and single blanks. */
 struct domain_status {
@@ -33,6 +37,9 @@ int domain_status_load(const char *folder, const char *name, struct domain_statu
  * it names none, -ENAMETOOLONG, or another -errno.
  */
 int domain_status_monitor(const char *folder, const char *name, char *ret, size_t size);
+
+/* True if a disk of this guest of qemu is an overlay. Then `ret_path` is its status file. */
+bool domain_status_has_overlay(const char *name, char ret_path[PATH_MAX]);
 
 /* The pid in libvirt's file NAME.pid for a guest of qemu, or -errno: -ENOENT, -EBADMSG ... */
 pid_t domain_status_pid(const char *name);

@@ -156,8 +156,7 @@ static int do_overlay(virDomainPtr domain, const struct virt_request *request)
 
 	if (!file || !running || !domain_overlay_find(running, file, &found))
 		return helper_answer(0, "%s", "");
-	return helper_answer(0, "since a snapshot '%s' is in '%.1000s', and no longer in '%.1000s'",
-		found.target, found.overlay, found.disk);
+	return helper_answer(0, DOMAIN_OVERLAY_WORDS, found.target, found.overlay, found.disk);
 }
 
 /* Also true if it runs already: then libvirt calls the start an invalid operation. */

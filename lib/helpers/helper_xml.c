@@ -7,6 +7,7 @@
  *   a fifth field is "disks" and those can be read, a tab, that word, a tab and their list follow.
  * - size: the number of its vCPUs, a blank, its memory in MiB.
  * - disks: the paths of its disks that are devices of the host, with tabs between.
+ * - overlay, and the path of the running guest's status: as the helper config answers it.
  */
 #include <errno.h>
 #include <string.h>
@@ -14,6 +15,7 @@
 #include "base/cleanup.h"
 #include "base/file.h"
 #include "base/helper.h"
+#include "guest/guest_status.h"
 #include "guest/xl_config.h"
 #include "libvirt/virt_definition.h"
 #include "libvirt/virt_xml.h"
@@ -52,6 +54,18 @@ static int answer_disks(const char *text, size_t size)
 	return helper_answer(0, "%s", paths);
 }
 
+static int answer_overlay(const char *text, size_t size, const char *status_path)
+{
+	size_t unused;
+	auto_free char *status = file_text(status_path, DOMAIN_STATUS_WHOLE_MAX, &unused);
+	auto_free char *file = strndup(text, size);
+	struct domain_overlay found;
+
+	if (!status || !file || !domain_overlay_find(status, file, &found))
+		return helper_answer(0, "%s", "");
+	return helper_answer(0, DOMAIN_OVERLAY_WORDS, found.target, found.overlay, found.disk);
+}
+
 static int answer_identity(const char *text, size_t size, const char *const fields[])
 {
 	char why[256], paths[PATHS_MAX];
@@ -83,5 +97,7 @@ int main(void)
 		return answer_size(text, (size_t)size);
 	if (strcmp(fields[1], "disks") == 0)
 		return answer_disks(text, (size_t)size);
+	if (strcmp(fields[1], "overlay") == 0)
+		return answer_overlay(text, (size_t)size, fields[2]);
 	return answer_identity(text, (size_t)size, fields);
 }

@@ -170,7 +170,10 @@ static const char *find_path(const xmlNode *layer)
 
 static const xmlNode *first_disk(const xmlDoc *document)
 {
-	return xml_child(xml_child(xmlDocGetRootElement(document), "devices"), "disk");
+	const xmlNode *root = xmlDocGetRootElement(document);
+	const xmlNode *in_status = xml_child(root, "domain");
+
+	return xml_child(xml_child(in_status ? in_status : root, "devices"), "disk");
 }
 
 static const char *find_target(const xmlNode *disk)

@@ -75,9 +75,13 @@ struct domain_overlay {
 	char disk[PATH_MAX], overlay[PATH_MAX];
 };
 
+/* For printf(), with the target, the overlay and the disk. */
+#define DOMAIN_OVERLAY_WORDS "since a snapshot '%s' is in '%.1000s', and no longer in '%.1000s'"
+
 /*
  * True if a disk in the XML of the running guest has, somewhere below it, the one that its
- * file describes under that name. A disk that was only replaced is none.
+ * file describes under that name. A disk that was only replaced is none. `running` may also be
+ * the guest's status (guest_status.h).
  */
 bool domain_overlay_find(const char *running, const char *file, struct domain_overlay *ret);
 

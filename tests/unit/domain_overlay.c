@@ -45,5 +45,8 @@ int main(void)
 	one(GUEST(DISK("/srv/a", "vda", "") DISK(
 		    "/srv/new", "vdb", "<backingStore><source dev='/dev/drbd1'/></backingStore>")),
 		"vdb", "/dev/drbd1", "of a disk on a mirror");
+	one("<domstatus><monitor/>" GUEST(
+		    DISK("/srv/new", "vda", LAYER("/srv/a", ""))) "</domstatus>",
+		"vda", "/srv/a", "in libvirt's status file");
 	return done();
 }

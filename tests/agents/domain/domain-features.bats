@@ -54,8 +54,8 @@ add_before() { # TAG ELEMENT: to the guest's XML
 	sed -i "s|<$1>|$2&|" "$OCF_RESKEY_config"
 }
 
-runs_on() { # HOST: and not on the other
-	run -0 on "$1" "$DOMAIN" monitor
+runs_on() { # HOST: and not on the other. MONITOR is the expected exit code.
+	run "-${MONITOR-0}" on "$1" "$DOMAIN" monitor
 	run -7 on "$([ "$1" = a ] && echo b || echo a)" "$DOMAIN" monitor
 }
 
@@ -192,25 +192,30 @@ use_qcow2() {
 	run -0 on a "$DOMAIN" start
 	virsh -c $A snapshot-create-as guest one --disk-only
 	[ "$(first_disk a)" = "$disk.one" ]
-	OCF_CHECK_LEVEL=10 run --separate-stderr -190 on a "$DOMAIN" monitor
-	reason_has "its next start would lack what it has written, since 20"
-	reason_has "since a snapshot 'hda' is in '$disk.one', and no longer in '$disk'"
+	for level in 0 10; do
+		OCF_CHECK_LEVEL=$level run --separate-stderr -190 on a "$DOMAIN" monitor
+		reason_has "its next start would lack what it has written, since 20"
+		reason_has "since a snapshot 'hda' is in '$disk.one', and no longer in '$disk'"
+	done
 	OCF_CHECK_LEVEL=10 OCF_RESKEY_save_config_on_stop=1 run -0 on a "$DOMAIN" monitor
-	stays "cannot migrate domain with 1 snapshots"
+	MONITOR=190 stays "cannot migrate domain with 1 snapshots"
 	virsh -c $A snapshot-delete guest one --metadata
-	moves
+	MONITOR=190 moves
 	[ "$(first_disk b)" = "$disk.one" ]
 	cut_power b
 	run -0 on a "$DOMAIN" start
 	[ "$(first_disk a)" = "$disk" ]
 	virsh -c $A snapshot-create-as guest back --disk-only --no-metadata
+	run -190 on a "$DOMAIN" monitor
 	virsh -c $A blockcommit guest hda --active --pivot
+	run -0 on a "$DOMAIN" monitor
 	OCF_CHECK_LEVEL=10 run -0 on a "$DOMAIN" monitor
 	[ "$(first_disk a)" = "$disk" ]
 	virsh -c $A snapshot-create-as guest two --disk-only
 	OCF_RESKEY_save_config_on_stop=1 run -0 on a "$DOMAIN" stop
 	run -0 on a "$DOMAIN" start
 	[ "$(first_disk a)" = "$disk.two" ]
+	run -0 on a "$DOMAIN" monitor # the definition names this overlay
 }
 
 # To those that this machine has; teardown removes them again.
