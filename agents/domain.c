@@ -255,7 +255,8 @@ static enum ocf check_guest(struct domain *domain)
 		condition = DOMAIN_MIRRORS_DUE;
 	if (lacks_replication(domain, condition, true) && condition == DOMAIN_RUNNING)
 		condition = DOMAIN_UNREPLICATED;
-	if (condition == DOMAIN_RUNNING && is_diverted(domain, &request))
+	if (condition == DOMAIN_RUNNING &&
+		is_diverted(domain, deadline_within_part(&call.deadline, REQUEST_PART)))
 		condition = DOMAIN_DIVERTED;
 	if (may_serve)
 		code = check_service(domain);

@@ -205,7 +205,9 @@ static bool compare(const xmlDoc *running, const xmlDoc *file, struct domain_ove
 		const char *path = find_path(disk), *target = find_target(disk);
 		const xmlNode *now = find_disk(running, target);
 
-		if (!*path || !lies_below(now, path))
+		/* libvirt puts an overlay on a transient disk, whose writes are meant to be lost.
+		 */
+		if (!*path || xml_child(now, "transient") || !lies_below(now, path))
 			continue;
 		snprintf(ret->target, sizeof(ret->target), "%s", target);
 		snprintf(ret->disk, sizeof(ret->disk), "%s", path);

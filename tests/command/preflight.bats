@@ -44,3 +44,24 @@ drill_is_refused() { # PATTERN
 		"<fencing-topology><fencing-level id='l' target='a' index='1' devices='gone'/></fencing-topology>"
 	drill_is_refused "node 'a' cannot be fenced"
 }
+
+@test "a VM that writes to an unmerged overlay is not moved or restarted, and a stop warns" {
+	local lack='its next start would lack what it has written'
+	pair 'equal 0'
+	sed -i "0,/<lrm_resource id=\"web\"[^>]*>/s//&<lrm_rsc_op id='web_monitor_10000' operation='monitor' call-id='99' \
+rc-code='190' op-status='0' interval='10000' last-rc-change='$((EPOCHSECONDS + 5))' exit-reason='runs, but $lack' \
+transition-key='2:5:0:11111111-1111-1111-1111-111111111111'\/>/" cib.xml
+	cp cib.xml before.xml
+	run -1 relevo status --timeout=60s
+	has "web.*$lack" 'blockcommit .* --base'
+	run -2 relevo drain a "${OPTIONS[@]}"
+	has "not now: web.*$lack"
+	run -2 relevo move web b "${OPTIONS[@]}"
+	has "not now: web.*$lack"
+	run -2 relevo restart web --yes --limit=2s --timeout=60s
+	has "$lack.*merge the overlay first"
+	is_offered stop web
+	has "^Warning: .*$lack"
+	cmp cib.xml before.xml
+	run -0 relevo drain b "${OPTIONS[@]}"
+}

@@ -37,6 +37,8 @@ int main(void)
 	none(GUEST(DISK("/srv/a", "vda", LAYER("/srv/template", ""))), "a disk on a template");
 	none(GUEST(DISK("/srv/b", "vda", LAYER("/srv/template", ""))), "another disk in its place");
 	none(GUEST(DISK("/srv/new", "vdc", LAYER("/srv/a", ""))), "a disk that was added");
+	none(GUEST(DISK("/srv/new", "vda", LAYER("/srv/a", "") "<transient/>")),
+		"a transient disk");
 	none(GUEST(""), "no disks");
 	none("<domain>", "half an XML");
 	one(GUEST(DISK("/srv/new", "vda", LAYER("/srv/a", ""))), "vda", "/srv/a", "one snapshot");

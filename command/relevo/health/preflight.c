@@ -59,6 +59,7 @@ static const struct rule rules[PREFLIGHT_PROBLEMS][PREFLIGHT_ACTIONS] = {
 	[PROBLEM_ACTION_FAILED]      = { ANY(STOP),         OTHERS(STOP), NONE,      NONE,         NONE },
 	[PROBLEM_MIGRATION_FAILED]   = { ANY(STOP),         OTHERS(STOP), NONE,      NONE,         NONE },
 	[PROBLEM_DEGRADED]           = { ANY(STOP),         OTHERS(STOP), ANY(WAIT), NONE,         NONE },
+	[PROBLEM_DIVERTED]           = { ANY(STOP),         OWN(STOP),    ANY(WAIT), ANY(STOP),    ANY(WARN) },
 
 	[PROBLEM_HOST_UNFIT]         = { ANY(STOP),         OTHERS(STOP), OWN(WAIT), OWN(STOP),    NONE },
 	[PROBLEM_HOST_RECOVERING]    = { ANY(STOP),         OTHERS(WARN), OWN(WAIT), OWN(WAIT),    NONE },
@@ -156,7 +157,8 @@ static bool concerns_service(const struct scope *scope, const struct problem *pr
 {
 	const char *resource = problem->resource;
 
-	if (problem->code == PROBLEM_HOST_UNFIT || problem->code == PROBLEM_HOST_RECOVERING)
+	if (problem->code == PROBLEM_HOST_UNFIT || problem->code == PROBLEM_HOST_RECOVERING ||
+		problem->code == PROBLEM_DIVERTED)
 		return strcmp(scope->service->name, resource) == 0;
 	for (int i = 0; i < scope->service->mirrors; i++)
 		if (strcmp(scope->cluster->mirror[scope->service->mirror[i]].resource, resource) ==

@@ -28,6 +28,7 @@ enum problem_code {
 	PROBLEM_LATE_RESET,
 	PROBLEM_UNMANAGED,
 	PROBLEM_DEGRADED,
+	PROBLEM_DIVERTED, /* a VM writes to an overlay that its next start would not use */
 	PROBLEM_ACTION_FAILED,
 	PROBLEM_NOT_INSTALLED, /* a probe has found that the node cannot run the resource */
 	PROBLEM_MIGRATION_FAILED,

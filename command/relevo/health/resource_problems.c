@@ -7,6 +7,7 @@
 #include "cluster/data_records.h"
 #include "cluster/history.h"
 #include "cluster/replica_state.h"
+#include "guest/health_marks.h"
 
 void advise_resync(struct finder *finder, const char *host)
 {
@@ -66,11 +67,18 @@ static void find_degraded(struct finder *finder, const struct cluster_service *s
 			const char *reason = history_degraded(
 				cluster->cib, cluster->node[i].name, xml_get(part, "id"), NULL);
 			char text[PROBLEM_MAX / 2];
+			bool is_diverted;
 
 			if (!reason)
 				continue;
-			advise_degraded(finder, service, i, xml_get(part, "id"));
-			report_problem(finder, PROBLEM_DEGRADED,
+			is_diverted = strstr(reason, HEALTH_REASON_DIVERTED) != NULL;
+			if (is_diverted)
+				set_advice(finder,
+					"On that host, merge the overlay with virsh blockcommit VM DISK --active --pivot --base PATH, where PATH is the disk in the VM's definition.",
+					NULL);
+			else
+				advise_degraded(finder, service, i, xml_get(part, "id"));
+			report_problem(finder, is_diverted ? PROBLEM_DIVERTED : PROBLEM_DEGRADED,
 				about_resource_on(service->name, node_set_of(i)),
 				"is degraded on %s%s%s", cluster->node[i].name, *reason ? ": " : "",
 				history_reword(reason, text, sizeof(text)));

@@ -12,10 +12,12 @@
 #include "cluster/cluster_state.h"
 #include "cluster/constraints.h"
 #include "cluster/fitness.h"
+#include "cluster/history.h"
 #include "cluster/resource_status.h"
 #include "cluster/scheduler.h"
 #include "cluster/session.h"
 #include "cluster/vm_lookup.h"
+#include "guest/health_marks.h"
 #include "relocate/fencing_risk.h"
 #include "relocate/role_wait.h"
 #include "relocate/start_guard.h"
@@ -228,14 +230,37 @@ static const char *find_fencing_risk(const struct role_change *change)
 	return risk;
 }
 
+/* Why the start after a stop would lose data, or NULL. */
+static const char *find_data_risk(const struct role_change *change)
+{
+	const xmlNode *status = scheduler_status(change->reply);
+
+	for (int i = 0; i < change->primitives.count; i++) {
+		const char *id = change->primitives.word[i];
+		const char *reason =
+			history_degraded(change->cib, status_active_node(status, id), id, NULL);
+
+		if (reason && strstr(reason, HEALTH_REASON_DIVERTED))
+			return arena_printf(
+				"'%s' writes to the overlay of an external snapshot, and " HEALTH_REASON_DIVERTED,
+				id);
+	}
+	return NULL;
+}
+
 static enum exit_code check_prediction(struct role_change *change, bool runs)
 {
 	xmlNode *cib = draft_role(change, change->cib, name_role(runs)).cib;
 	const xmlNode *final_cib;
+	/* A command that spares hosts replaces the disks, and has its own question. */
+	const char *loss = runs || change->spares_hosts ? NULL : find_data_risk(change);
 	const char *straggler, *risk;
 	const xmlDoc *after;
 	struct words others;
 
+	if (loss && change->is_restart)
+		return cli_error(
+			0, "merge the overlay first, as relevo status explains", "%s", loss);
 	if (runs)
 		cleanup_simulate(cib, &change->cleaned);
 	after = settle(cib, &final_cib);
@@ -256,7 +281,9 @@ static enum exit_code check_prediction(struct role_change *change, bool runs)
 	risk = runs || change->spares_hosts ? NULL : find_fencing_risk(change);
 	if (risk)
 		cli_print_line(stdout, "Warning: %s.", risk);
-	else if (!others.count)
+	if (loss)
+		cli_print_line(stdout, "Warning: %s.", loss);
+	if (!risk && !loss && !others.count)
 		return EXIT_OK;
 	return cli_confirm(role_options.yes || change->is_confirmed, NULL, stdout);
 }
