@@ -207,7 +207,7 @@ use_qcow2() {
 	[ "$(first_disk a)" = "$disk" ]
 	virsh -c $A snapshot-create-as guest back --disk-only --no-metadata
 	run -190 on a "$DOMAIN" monitor
-	virsh -c $A blockcommit guest hda --active --pivot
+	virsh -c $A blockcommit guest hda --active --pivot --base "$disk"
 	run -0 on a "$DOMAIN" monitor
 	OCF_CHECK_LEVEL=10 run -0 on a "$DOMAIN" monitor
 	[ "$(first_disk a)" = "$disk" ]
