@@ -19,6 +19,7 @@
 #include "domain/domain_history.h"
 #include "domain/domain_migration.h"
 #include "domain/domain_mirrors.h"
+#include "domain/domain_overlay.h"
 #include "domain/domain_owner.h"
 #include "domain/domain_power.h"
 #include "domain/domain_precedence.h"
@@ -128,11 +129,11 @@ static enum ocf report_condition(struct domain *domain, enum domain_condition co
 					   : domain_report_verdict(domain, &verdict, cause, is_new);
 }
 
-/* True if a start from the guest's file would lack what the guest has written since a snapshot. */
-static bool is_diverted(struct domain *domain, const struct deadline *deadline)
+/* True if the start after a stop would lack what the guest has written since a snapshot. */
+static bool is_diverted(struct domain *domain)
 {
-	return !call.fault.code && guest.claim.config && !guest.save_config && !guest.sync_config &&
-	       domain_is_diverted(domain, guest.claim.config, call.check_level >= 10, deadline);
+	return domain_overlay_check(domain, &call, call.recurring) && !guest.save_config &&
+	       !guest.sync_config;
 }
 
 /* Goes on with a change of mirrors that a reload could not end. True if it is unfinished still. */
@@ -255,8 +256,7 @@ static enum ocf check_guest(struct domain *domain)
 		condition = DOMAIN_MIRRORS_DUE;
 	if (lacks_replication(domain, condition, true) && condition == DOMAIN_RUNNING)
 		condition = DOMAIN_UNREPLICATED;
-	if (condition == DOMAIN_RUNNING &&
-		is_diverted(domain, deadline_within_part(&call.deadline, REQUEST_PART)))
+	if (condition == DOMAIN_RUNNING && is_diverted(domain))
 		condition = DOMAIN_DIVERTED;
 	if (may_serve)
 		code = check_service(domain);
@@ -344,6 +344,10 @@ static enum ocf start_guest(struct domain *domain)
 	enum ocf code = OCF_SUCCESS;
 	int r;
 
+	if (domain_overlay_recorded())
+		return ocf_fail(OCF_ERR_CONFIGURED, 0,
+			"merge the overlay, and delete the meta attribute " OVERLAY_RECORD_NAME,
+			"the guest would lack its last writes: %s", domain_overlay_recorded());
 	patience = deadline_slice(&half, PATIENCE);
 	if (by_name) {
 		*domain = unknown_guest();
@@ -498,6 +502,7 @@ static enum ocf end_guest(struct domain *domain)
 		return kill_guest(domain, &mirrors);
 	begin_replication(domain);
 	keep_config(domain);
+	domain_overlay_check(domain, &call, true);
 	domain_run_record(call.state, &call.deadline);
 	if (guest.snapshot && !domain_is_deaf(domain, &call.deadline)) {
 		r = domain_save(domain, guest.snapshot, &call.deadline);

@@ -415,24 +415,6 @@ static void domain_mark_config(
 	domain_ask_helper(domain, "config", "mark", path, deadline, NULL);
 }
 
-bool domain_is_diverted(
-	struct domain *domain, const char *path, bool may_ask, const struct deadline *deadline)
-{
-	char status[PATH_MAX];
-	const char *const fields[] = { path, "overlay", status, NULL };
-	struct answer answer;
-	int r = 1;
-
-	if (may_ask)
-		r = domain_ask_helper(domain, "config", "overlay", path, deadline, &answer);
-	else if (domain->process.pid && domain_status_has_overlay(domain->name, status))
-		r = domain_run_helper(domain, "xml", fields, deadline, &answer);
-	if (r != 0 || !answer.text[0])
-		return false;
-	domain_fail(domain, 0, "%s", answer.text);
-	return true;
-}
-
 /* The path of the guest's snapshot. 0 or -ENAMETOOLONG. */
 static int name_file(struct domain *domain, const char *folder, char path[PATH_MAX])
 {

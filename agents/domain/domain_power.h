@@ -69,13 +69,6 @@ int domain_keep_config(
 	struct domain *domain, const char *path, bool sync, const struct deadline *deadline);
 
 /*
- * True if the guest writes to an overlay since an external snapshot, which the file at `path` does
- * not name. `why` says which. Unless it `may_ask` libvirt, it sees only guests of this node's qemu.
- */
-bool domain_is_diverted(
-	struct domain *domain, const char *path, bool may_ask, const struct deadline *deadline);
-
-/*
  * A snapshot is the memory of a stopped guest, in the file FOLDER/NAME.state, as VirtualDomain has
  * it. A stop writes it, and the next start restores the guest from it and removes it.
  */

@@ -25,14 +25,14 @@ static void note_renewal(const char *name, enum renewal renewal)
 
 void domain_run_begin(const char *name)
 {
-	if (run_record_resource())
+	if (agent_record_resource())
 		note_renewal(name, RENEWAL_DUE);
 }
 
 void domain_run_record(const char *name, const struct deadline *deadline)
 {
 	const struct deadline part = deadline_part(deadline, CIB_PART);
-	const char *resource = run_record_resource();
+	const char *resource = agent_record_resource();
 	char why[REASON_MAX];
 	struct state state;
 	int r;

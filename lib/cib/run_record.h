@@ -12,6 +12,7 @@
 
 #include "base/deadline.h"
 #include "base/log.h"
+#include "cib/agent_record.h"
 
 /* A meta attribute: the format's version, 1, and a random number. Records are only compared. */
 #define RUN_RECORD_NAME "relevo-run"
@@ -19,12 +20,6 @@
 
 /* The copy is in a file whose name is that of the saved memory with this suffix. */
 #define RUN_RECORD_SUFFIX ".run"
-
-/*
- * The resource of the current action, or NULL if it has no record: the caller is not Pacemaker, or
- * the resource is a clone, with a VM of its own on each node.
- */
-const char *run_record_resource(void);
 
 /* Returns 0, or -errno and `why`. Without a record, `ret` is "". */
 int run_record_read(const char *resource, const struct deadline *deadline, char ret[RUN_RECORD_MAX],

@@ -235,15 +235,17 @@ int domain_status_monitor(const char *folder, const char *name, char *ret, size_
 	return snprintf(ret, size, "%.*s", (int)(end - path), path) < (int)size ? 0 : -ENAMETOOLONG;
 }
 
-bool domain_status_has_overlay(const char *name, char ret_path[PATH_MAX])
+int domain_status_has_overlay(const char *name, char ret_path[PATH_MAX])
 {
 	auto_free char *text = NULL;
 	size_t size;
 
 	snprintf(ret_path, PATH_MAX, DOMAIN_STATUS_DIR "/%s.xml", name);
 	text = file_text(ret_path, DOMAIN_STATUS_WHOLE_MAX, &size);
+	if (!text)
+		return -errno;
 	/* The element that ends a chain has no attribute. */
-	return text && strstr(text, "<backingStore type=");
+	return strstr(text, "<backingStore type=") != NULL;
 }
 
 pid_t domain_status_pid(const char *name)

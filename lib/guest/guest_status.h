@@ -38,8 +38,9 @@ int domain_status_load(const char *folder, const char *name, struct domain_statu
  */
 int domain_status_monitor(const char *folder, const char *name, char *ret, size_t size);
 
-/* True if a disk of this guest of qemu is an overlay. Then `ret_path` is its status file. */
-bool domain_status_has_overlay(const char *name, char ret_path[PATH_MAX]);
+/* 1 if a disk of this guest of qemu is an overlay, 0 if not, or -errno. `ret_path` is its status.
+ */
+int domain_status_has_overlay(const char *name, char ret_path[PATH_MAX]);
 
 /* The pid in libvirt's file NAME.pid for a guest of qemu, or -errno: -ENOENT, -EBADMSG ... */
 pid_t domain_status_pid(const char *name);

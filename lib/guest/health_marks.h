@@ -12,9 +12,6 @@
 /* In the reason of a degraded monitor, by which other hosts learn of a disk that hangs. */
 #define HEALTH_REASON_STALLED "gets no answer from a disk"
 
-/* The same for a VM that writes to the overlay of an external snapshot. */
-#define HEALTH_REASON_DIVERTED "its next start would lack what it has written"
-
 enum health_mark {
 	/* The VM's storage hangs, another host reaches it, and this host is ready to be fenced. */
 	HEALTH_MARK_ABANDONED,

@@ -152,11 +152,8 @@ static int do_overlay(virDomainPtr domain, const struct virt_request *request)
 	size_t size;
 	auto_free char *file = file_text(request->argument, DOMAIN_XML_MAX, &size);
 	auto_free char *running = virDomainGetXMLDesc(domain, 0);
-	struct domain_overlay found;
 
-	if (!file || !running || !domain_overlay_find(running, file, &found))
-		return helper_answer(0, "%s", "");
-	return helper_answer(0, DOMAIN_OVERLAY_WORDS, found.target, found.overlay, found.disk);
+	return domain_overlay_answer(running, file);
 }
 
 /* Also true if it runs already: then libvirt calls the start an invalid operation. */

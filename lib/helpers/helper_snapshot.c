@@ -45,7 +45,7 @@ static const char *record_path(const struct virt_request *request, char ret[RECO
 static void copy_record(const struct virt_request *request)
 {
 	const struct deadline deadline = deadline_in(RECORD_TIMEOUT);
-	const char *resource = run_record_resource();
+	const char *resource = agent_record_resource();
 	char path[RECORD_PATH_MAX], record[RUN_RECORD_MAX], why[REASON_MAX];
 	int r;
 
@@ -73,7 +73,7 @@ static void copy_record(const struct virt_request *request)
 static int is_current(const struct virt_request *request, char why[REASON_MAX])
 {
 	const struct deadline deadline = deadline_in(RECORD_TIMEOUT);
-	const char *resource = run_record_resource();
+	const char *resource = agent_record_resource();
 	char path[RECORD_PATH_MAX], saved[RUN_RECORD_MAX] = "", current[RUN_RECORD_MAX];
 	int r = (int)file_read(record_path(request, path), saved, sizeof(saved) - 1);
 

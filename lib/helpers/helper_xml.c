@@ -59,11 +59,8 @@ static int answer_overlay(const char *text, size_t size, const char *status_path
 	size_t unused;
 	auto_free char *status = file_text(status_path, DOMAIN_STATUS_WHOLE_MAX, &unused);
 	auto_free char *file = strndup(text, size);
-	struct domain_overlay found;
 
-	if (!status || !file || !domain_overlay_find(status, file, &found))
-		return helper_answer(0, "%s", "");
-	return helper_answer(0, DOMAIN_OVERLAY_WORDS, found.target, found.overlay, found.disk);
+	return domain_overlay_answer(status, file);
 }
 
 static int answer_identity(const char *text, size_t size, const char *const fields[])

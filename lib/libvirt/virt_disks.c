@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "base/cleanup.h"
+#include "base/helper.h"
 #include "base/value.h"
 #include "base/xml.h"
 #include "guest/xl_config.h"
@@ -205,8 +206,7 @@ static bool compare(const xmlDoc *running, const xmlDoc *file, struct domain_ove
 		const char *path = find_path(disk), *target = find_target(disk);
 		const xmlNode *now = find_disk(running, target);
 
-		/* libvirt puts an overlay on a transient disk, whose writes are meant to be lost.
-		 */
+		/* The writes to a transient disk go to an overlay, and are meant to be lost. */
 		if (!*path || xml_child(now, "transient") || !lies_below(now, path))
 			continue;
 		snprintf(ret->target, sizeof(ret->target), "%s", target);
@@ -217,14 +217,27 @@ static bool compare(const xmlDoc *running, const xmlDoc *file, struct domain_ove
 	return false;
 }
 
-bool domain_overlay_find(const char *running, const char *file, struct domain_overlay *ret)
+int domain_overlay_find(const char *running, const char *file, struct domain_overlay *ret)
 {
 	xmlDoc *now = xml_read(running, strlen(running)), *then = xml_read(file, strlen(file));
-	bool found = compare(now, then, ret);
+	int found = now && then ? compare(now, then, ret) : -EBADMSG;
 
 	xmlFreeDoc(now);
 	xmlFreeDoc(then);
 	return found;
+}
+
+int domain_overlay_answer(const char *running, const char *file)
+{
+	struct domain_overlay found;
+	int r = running && file ? domain_overlay_find(running, file, &found) : -EBADMSG;
+
+	if (r < 0)
+		return helper_answer(-r, "cannot read the guest's definition or its state");
+	if (r == 0)
+		return helper_answer(0, "%s", "");
+	return helper_answer(0, "since a snapshot '%s' is in '%.1000s', and no longer in '%.1000s'",
+		found.target, found.overlay, found.disk);
 }
 
 static bool add_name(char *list, size_t size, const char *name)

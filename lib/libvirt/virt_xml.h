@@ -75,15 +75,15 @@ struct domain_overlay {
 	char disk[PATH_MAX], overlay[PATH_MAX];
 };
 
-/* For printf(), with the target, the overlay and the disk. */
-#define DOMAIN_OVERLAY_WORDS "since a snapshot '%s' is in '%.1000s', and no longer in '%.1000s'"
-
 /*
- * True if a disk in the XML of the running guest has, somewhere below it, the one that its
+ * 1 if a disk in the XML of the running guest has, somewhere below it, the one that its
  * file describes under that name. A disk that was only replaced is none. `running` may also be
- * the guest's status (guest_status.h).
+ * the guest's status (guest_status.h). 0 if there is none; -EBADMSG if a text is not XML.
  */
-bool domain_overlay_find(const char *running, const char *file, struct domain_overlay *ret);
+int domain_overlay_find(const char *running, const char *file, struct domain_overlay *ret);
+
+/* A helper's answer (helper.h) to that question: a sentence or "". A text may be NULL. */
+int domain_overlay_answer(const char *running, const char *file);
 
 /*
  * Which disks of a domain a backup takes, and the XML by which libvirt lets others read them while

@@ -45,23 +45,36 @@ drill_is_refused() { # PATTERN
 	drill_is_refused "node 'a' cannot be fenced"
 }
 
-@test "a VM that writes to an unmerged overlay is not moved or restarted, and a stop warns" {
-	local lack='its next start would lack what it has written'
+@test "a VM with an unmerged overlay is not moved, restarted or started, and a stop warns" {
+	local words='until its overlay is merged: in /srv/overlay'
 	pair 'equal 0'
-	sed -i "0,/<lrm_resource id=\"web\"[^>]*>/s//&<lrm_rsc_op id='web_monitor_10000' operation='monitor' call-id='99' \
-rc-code='190' op-status='0' interval='10000' last-rc-change='$((EPOCHSECONDS + 5))' exit-reason='runs, but $lack' \
-transition-key='2:5:0:11111111-1111-1111-1111-111111111111'\/>/" cib.xml
+	crm_resource --resource web --meta --set-parameter relevo-overlay --parameter-value '1 in /srv/overlay'
 	cp cib.xml before.xml
-	run -1 relevo status --timeout=60s
-	has "web.*$lack" 'blockcommit .* --base'
+	run -1 status
+	has "web.*$words" 'blockcommit .* --base'
 	run -2 relevo drain a "${OPTIONS[@]}"
-	has "not now: web.*$lack"
+	has "not now: web.*$words"
 	run -2 relevo move web b "${OPTIONS[@]}"
-	has "not now: web.*$lack"
-	run -2 relevo restart web --yes --limit=2s --timeout=60s
-	has "$lack.*merge the overlay first"
-	is_offered stop web
-	has "^Warning: .*$lack"
+	has "not now: web.*$words"
+	run -2 relevo restart web --limit=2s "${OPTIONS[@]}"
+	has "$words"
 	cmp cib.xml before.xml
-	run -0 relevo drain b "${OPTIONS[@]}"
+	is_offered drain b
+	run relevo stop web --limit=2s "${OPTIONS[@]}"
+	has "^Warning: .*$words"
+	settle
+	run -1 status
+	has 'qemu-img commit' 'delete-parameter relevo-overlay'
+	run -2 relevo start web --limit=2s "${OPTIONS[@]}"
+	has "$words"
+	run relevo drain a --timeout=60s </dev/null
+	[[ $output != *overlay* ]] || fail "$output"
+}
+
+@test "a VM whose stop saves its definition may be moved despite an overlay" {
+	pair 'equal 0'
+	crm_resource --resource web --meta --set-parameter relevo-overlay --parameter-value '1 in /srv/overlay'
+	crm_resource --resource web --set-parameter save_config_on_stop --parameter-value true
+	settle
+	is_offered move web b
 }

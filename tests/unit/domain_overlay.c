@@ -18,14 +18,14 @@ static void none(const char *running, const char *what)
 {
 	struct domain_overlay found;
 
-	ok(!domain_overlay_find(running, file, &found), "%s", what);
+	ok(domain_overlay_find(running, file, &found) == 0, "%s", what);
 }
 
 static void one(const char *running, const char *target, const char *disk, const char *what)
 {
 	struct domain_overlay found = { "", "", "" };
 
-	ok(domain_overlay_find(running, file, &found), "%s", what);
+	ok(domain_overlay_find(running, file, &found) == 1, "%s", what);
 	same_text(found.target, target, "... the disk");
 	same_text(found.disk, disk, "... what the file names");
 	same_text(found.overlay, "/srv/new", "... where the guest writes");
@@ -40,7 +40,8 @@ int main(void)
 	none(GUEST(DISK("/srv/new", "vda", LAYER("/srv/a", "") "<transient/>")),
 		"a transient disk");
 	none(GUEST(""), "no disks");
-	none("<domain>", "half an XML");
+	ok(domain_overlay_find("<domain>", file, &(struct domain_overlay){ 0 }) < 0,
+		"half an XML proves nothing");
 	one(GUEST(DISK("/srv/new", "vda", LAYER("/srv/a", ""))), "vda", "/srv/a", "one snapshot");
 	one(GUEST(DISK("/srv/new", "vda", LAYER("/srv/one", LAYER("/srv/a", LAYER("/srv/t", ""))))),
 		"vda", "/srv/a", "two snapshots, on a template");

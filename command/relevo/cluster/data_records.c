@@ -5,6 +5,7 @@
 #include "cluster/data_records.h"
 
 #include "base/value.h"
+#include "cib/agent_record.h"
 #include "cli/common.h"
 #include "cluster/cib_draft.h"
 #include "cluster/cluster_state.h"
@@ -115,6 +116,19 @@ struct snapshot_record snapshot_record_read(const xmlNode *resource)
 			oldest = (struct snapshot_record){ time, (int)strtol(rest, NULL, 10) };
 	}
 	return oldest;
+}
+
+const char *overlay_record_read(const xmlNode *primitive, bool is_active)
+{
+	const char *value = primitive && cib_kind(primitive) == KIND_GUEST
+				    ? cib_meta(primitive, OVERLAY_RECORD_NAME)
+				    : NULL;
+
+	if (!value || (is_active && (cib_is_true(cib_parameter(primitive, "save_config_on_stop")) ||
+					    cib_is_true(cib_parameter(
+						    primitive, "sync_config_on_stop")))))
+		return NULL;
+	return strchr(value, ' ') ? strchr(value, ' ') + 1 : value;
 }
 
 bool record_is_in_future(long long time, long long now)

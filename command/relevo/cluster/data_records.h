@@ -51,6 +51,13 @@ struct snapshot_record {
 /* That of a VM, or the oldest of a group's VMs. */
 struct snapshot_record snapshot_record_read(const xmlNode *resource);
 
+/*
+ * The sentence about an unmerged overlay for which the agent would refuse the VM's next start, or
+ * NULL. A VM that `is_active` has none if its stop saves its definition. The agent writes this
+ * record.
+ */
+const char *overlay_record_read(const xmlNode *primitive, bool is_active);
+
 /* True if a wrong clock has dated the record, so that its age is unknown. */
 bool record_is_in_future(long long time, long long now);
 

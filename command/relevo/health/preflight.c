@@ -59,7 +59,7 @@ static const struct rule rules[PREFLIGHT_PROBLEMS][PREFLIGHT_ACTIONS] = {
 	[PROBLEM_ACTION_FAILED]      = { ANY(STOP),         OTHERS(STOP), NONE,      NONE,         NONE },
 	[PROBLEM_MIGRATION_FAILED]   = { ANY(STOP),         OTHERS(STOP), NONE,      NONE,         NONE },
 	[PROBLEM_DEGRADED]           = { ANY(STOP),         OTHERS(STOP), ANY(WAIT), NONE,         NONE },
-	[PROBLEM_DIVERTED]           = { ANY(STOP),         OWN(STOP),    ANY(WAIT), ANY(STOP),    ANY(WARN) },
+	[PROBLEM_DIVERTED]           = { ANY(STOP),         OWN(STOP),    OTHERS(STOP), ANY(STOP), NONE },
 
 	[PROBLEM_HOST_UNFIT]         = { ANY(STOP),         OTHERS(STOP), OWN(WAIT), OWN(STOP),    NONE },
 	[PROBLEM_HOST_RECOVERING]    = { ANY(STOP),         OTHERS(WARN), OWN(WAIT), OWN(WAIT),    NONE },
@@ -217,6 +217,8 @@ static enum preflight_verdict judge_problem(
 		rule.others = VERDICT_PASS;
 	if (scope->action == ACTION_DRAIN && has_recovered(scope, problem))
 		rule.others = VERDICT_PASS;
+	if (problem->code == PROBLEM_DIVERTED && is_everywhere) /* the VM is down already */
+		return VERDICT_PASS;
 	if (is_everywhere || node_set_overlaps(problem->nodes, scope->nodes))
 		verdict = rule.own;
 	if (rule.others > verdict &&

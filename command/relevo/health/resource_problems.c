@@ -2,12 +2,12 @@
 /* resource_problems: finds degraded, unmanaged and failed resources, each with a remedy. */
 #include "health/resource_problems.h"
 
+#include "cib/agent_record.h"
 #include "cli/common.h"
 #include "cli/format.h"
 #include "cluster/data_records.h"
 #include "cluster/history.h"
 #include "cluster/replica_state.h"
-#include "guest/health_marks.h"
 
 void advise_resync(struct finder *finder, const char *host)
 {
@@ -67,18 +67,11 @@ static void find_degraded(struct finder *finder, const struct cluster_service *s
 			const char *reason = history_degraded(
 				cluster->cib, cluster->node[i].name, xml_get(part, "id"), NULL);
 			char text[PROBLEM_MAX / 2];
-			bool is_diverted;
 
-			if (!reason)
+			if (!reason || overlay_record_read(part, true))
 				continue;
-			is_diverted = strstr(reason, HEALTH_REASON_DIVERTED) != NULL;
-			if (is_diverted)
-				set_advice(finder,
-					"On that host, merge the overlay with virsh blockcommit VM DISK --active --pivot --base PATH, where PATH is the disk in the VM's definition.",
-					NULL);
-			else
-				advise_degraded(finder, service, i, xml_get(part, "id"));
-			report_problem(finder, is_diverted ? PROBLEM_DIVERTED : PROBLEM_DEGRADED,
+			advise_degraded(finder, service, i, xml_get(part, "id"));
+			report_problem(finder, PROBLEM_DEGRADED,
 				about_resource_on(service->name, node_set_of(i)),
 				"is degraded on %s%s%s", cluster->node[i].name, *reason ? ": " : "",
 				history_reword(reason, text, sizeof(text)));
@@ -108,11 +101,36 @@ static void report_unmanaged(struct finder *finder, const struct cluster_service
 		"is unmanaged: the cluster does not start, stop or move it");
 }
 
+static void find_overlays(struct finder *finder, const struct cluster_service *service)
+{
+	bool is_active = node_set_any(service->on);
+
+	cib_each_part (part, service->resource) {
+		const char *overlay = overlay_record_read(part, is_active);
+
+		if (!overlay)
+			continue;
+		if (is_active)
+			set_advice(finder,
+				"On its host, merge each such disk with virsh blockcommit VM DISK --active --pivot --base PATH, where PATH is the disk in the VM's definition. Then run virsh snapshot-delete VM SNAPSHOT --metadata.",
+				NULL);
+		else
+			set_advice(finder,
+				"Merge the overlay of each disk with qemu-img commit -b PATH OVERLAY, where PATH is the disk in the VM's definition. After that, or to give up the writes in the overlays, this allows a start.",
+				"crm_resource", "--resource", xml_get(part, "id"), "--meta",
+				"--delete-parameter", OVERLAY_RECORD_NAME, NULL);
+		report_problem(finder, PROBLEM_DIVERTED,
+			about_resource_on(service->name, service->on),
+			"cannot start again until its overlay is merged: %s", overlay);
+	}
+}
+
 void find_service_problems(struct finder *finder, const struct cluster_service *service)
 {
 	if (!service->managed)
 		report_unmanaged(finder, service);
 	find_degraded(finder, service);
+	find_overlays(finder, service);
 }
 
 /* The nodes in a list such as "a,b". */

@@ -11,13 +11,12 @@
 #include "cluster/cib_draft.h"
 #include "cluster/cluster_state.h"
 #include "cluster/constraints.h"
+#include "cluster/data_records.h"
 #include "cluster/fitness.h"
-#include "cluster/history.h"
 #include "cluster/resource_status.h"
 #include "cluster/scheduler.h"
 #include "cluster/session.h"
 #include "cluster/vm_lookup.h"
-#include "guest/health_marks.h"
 #include "relocate/fencing_risk.h"
 #include "relocate/role_wait.h"
 #include "relocate/start_guard.h"
@@ -230,37 +229,14 @@ static const char *find_fencing_risk(const struct role_change *change)
 	return risk;
 }
 
-/* Why the start after a stop would lose data, or NULL. */
-static const char *find_data_risk(const struct role_change *change)
-{
-	const xmlNode *status = scheduler_status(change->reply);
-
-	for (int i = 0; i < change->primitives.count; i++) {
-		const char *id = change->primitives.word[i];
-		const char *reason =
-			history_degraded(change->cib, status_active_node(status, id), id, NULL);
-
-		if (reason && strstr(reason, HEALTH_REASON_DIVERTED))
-			return arena_printf(
-				"'%s' writes to the overlay of an external snapshot, and " HEALTH_REASON_DIVERTED,
-				id);
-	}
-	return NULL;
-}
-
 static enum exit_code check_prediction(struct role_change *change, bool runs)
 {
 	xmlNode *cib = draft_role(change, change->cib, name_role(runs)).cib;
 	const xmlNode *final_cib;
-	/* A command that spares hosts replaces the disks, and has its own question. */
-	const char *loss = runs || change->spares_hosts ? NULL : find_data_risk(change);
 	const char *straggler, *risk;
 	const xmlDoc *after;
 	struct words others;
 
-	if (loss && change->is_restart)
-		return cli_error(
-			0, "merge the overlay first, as relevo status explains", "%s", loss);
 	if (runs)
 		cleanup_simulate(cib, &change->cleaned);
 	after = settle(cib, &final_cib);
@@ -281,9 +257,7 @@ static enum exit_code check_prediction(struct role_change *change, bool runs)
 	risk = runs || change->spares_hosts ? NULL : find_fencing_risk(change);
 	if (risk)
 		cli_print_line(stdout, "Warning: %s.", risk);
-	if (loss)
-		cli_print_line(stdout, "Warning: %s.", loss);
-	if (!risk && !loss && !others.count)
+	else if (!others.count)
 		return EXIT_OK;
 	return cli_confirm(role_options.yes || change->is_confirmed, NULL, stdout);
 }
@@ -326,12 +300,34 @@ static void list_cleaned(struct role_change *change, const xmlNode *status)
 	cluster_state_free(cluster);
 }
 
+/* The agent would refuse the start, and a restore would replace the base of the overlay. */
+static enum exit_code check_overlays(const struct role_change *change, bool runs)
+{
+	for (int i = 0; i < change->primitives.count; i++) {
+		const char *id = change->primitives.word[i];
+		bool is_active = *status_active_node(scheduler_status(change->reply), id);
+		const char *overlay =
+			overlay_record_read(cib_find_primitive(change->cib, id), is_active);
+
+		if (!overlay)
+			continue;
+		if (change->is_restart || change->spares_hosts || (runs && !is_active))
+			return cli_error(0, "relevo status says how to merge it or give it up",
+				"'%s' cannot start until its overlay is merged: %s", id, overlay);
+		if (!runs)
+			cli_print_line(stdout,
+				"Warning: '%s' cannot start again until its overlay is merged: %s.",
+				id, overlay);
+	}
+	return EXIT_OK;
+}
+
 enum exit_code role_change_check(struct role_change *change, bool runs)
 {
 	const xmlNode *status;
 	bool is_down;
 
-	if (role_change_check_managed(change) != EXIT_OK)
+	if (role_change_check_managed(change) != EXIT_OK || check_overlays(change, runs) != EXIT_OK)
 		return EXIT_REFUSED;
 	status = scheduler_status(change->reply);
 	list_cleaned(change, status);

@@ -8,6 +8,7 @@
 #include "cluster/capacity.h"
 #include "cluster/cib_effects.h"
 #include "cluster/constraints.h"
+#include "cluster/data_records.h"
 #include "cluster/host_lookup.h"
 #include "cluster/node_status.h"
 #include "guest/drbd/drbd_config.h"
@@ -296,6 +297,10 @@ static enum exit_code check_effects(struct change *change)
 			return cli_error(0, "move or stop it first",
 				"nothing was done: the cluster would %s '%s'",
 				stops ? "stop" : "restart", effect->resource);
+		if (overlay_record_read(resource, true))
+			return cli_error(0, "relevo status says how to merge it",
+				"nothing was done: the cluster would move '%s', which has an unmerged overlay",
+				effect->resource);
 		for (int i = 0; i < guest->mirrors && resource == guest->primitive; i++)
 			if (drbd_find_problem(guest->facts, guest->count, guest->mirror[i]))
 				return cli_error(0, "try again when its replicas are UpToDate",

@@ -8,6 +8,7 @@
 #include "cli/xml_edit.h"
 #include "cluster/cib_draft.h"
 #include "cluster/cib_effects.h"
+#include "cluster/data_records.h"
 #include "cluster/host_health/health_constraints.h"
 #include "cluster/host_health/host_fitness.h"
 #include "cluster/scheduler.h"
@@ -113,6 +114,8 @@ static const char *check_wish(
 		if (wish->kind == WISH_MIGRATE && primitive && cib_kind(primitive) == KIND_GUEST &&
 			strcmp(effect->action, "migrate") != 0)
 			return "it cannot migrate live";
+		if (overlay_record_read(primitive, true))
+			return "it could not start again until its overlay is merged";
 		does_move = true;
 	}
 	if (wish->kind == WISH_AVOID || does_move)

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * After an external snapshot a VM writes to an overlay that its definition does not name, so a
+ * start from the definition would lose those writes. While that lasts, monitor and stop keep a
+ * record in the CIB (agent_record.h), and no node starts a VM that has the record.
+ */
+#ifndef RELEVO_DOMAIN_OVERLAY_H
+#define RELEVO_DOMAIN_OVERLAY_H
+
+#include "domain.h"
+#include "ocf/resource_agent.h"
+
+/*
+ * True if the running guest writes to such an overlay; `why` says which. With `records`, the record
+ * is written or deleted accordingly. An error leaves the record as it is, and fails no action.
+ */
+bool domain_overlay_check(struct domain *domain, const struct call *call, bool records);
+
+/* The sentence in the record that the resource had when this action was scheduled, or NULL. */
+const char *domain_overlay_recorded(void);
+
+#endif
