@@ -8,6 +8,7 @@
 #include <string.h>
 #include <syslog.h>
 
+#include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/log.h"
 #include "base/state.h"
@@ -129,13 +130,6 @@ static enum ocf report_condition(struct domain *domain, enum domain_condition co
 					   : domain_report_verdict(domain, &verdict, cause, is_new);
 }
 
-/* True if the start after a stop would lack what the guest has written since a snapshot. */
-static bool is_diverted(struct domain *domain)
-{
-	return domain_overlay_check(domain, &call, call.recurring) && !guest.save_config &&
-	       !guest.sync_config;
-}
-
 /* Goes on with a change of mirrors that a reload could not end. True if it is unfinished still. */
 static bool lacks_mirrors(struct domain *domain)
 {
@@ -241,7 +235,8 @@ static enum ocf check_guest(struct domain *domain)
 	struct deadline request = deadline_part(&call.deadline, REQUEST_PART);
 	enum domain_condition condition = domain_check_process(domain, call.state);
 	enum ocf code = OCF_SUCCESS;
-	bool may_serve;
+	struct domain overlaid = *domain; /* has its own reason */
+	bool may_serve, has_overlay;
 
 	if (condition == DOMAIN_RUNNING)
 		condition = domain_get_condition(domain, call.check_level >= 10, &request);
@@ -252,12 +247,18 @@ static enum ocf check_guest(struct domain *domain)
 		condition = DOMAIN_STALLED;
 	mark_suffering(condition);
 	may_serve = domain_may_serve(condition);
+	has_overlay = (condition == DOMAIN_RUNNING || condition == DOMAIN_PAUSED) &&
+		      domain_overlay_check(&overlaid, &call, call.recurring);
 	if (condition == DOMAIN_RUNNING && lacks_mirrors(domain))
 		condition = DOMAIN_MIRRORS_DUE;
 	if (lacks_replication(domain, condition, true) && condition == DOMAIN_RUNNING)
 		condition = DOMAIN_UNREPLICATED;
-	if (condition == DOMAIN_RUNNING && is_diverted(domain))
+	/* A stop that saves the definition keeps the overlay. */
+	if (condition == DOMAIN_RUNNING && has_overlay && !guest.save_config &&
+		!guest.sync_config) {
 		condition = DOMAIN_DIVERTED;
+		domain_fail(domain, 0, "%s", overlaid.why);
+	}
 	if (may_serve)
 		code = check_service(domain);
 	else
@@ -344,10 +345,6 @@ static enum ocf start_guest(struct domain *domain)
 	enum ocf code = OCF_SUCCESS;
 	int r;
 
-	if (domain_overlay_recorded())
-		return ocf_fail(OCF_ERR_CONFIGURED, 0,
-			"merge the overlay, and delete the meta attribute " OVERLAY_RECORD_NAME,
-			"the guest would lack its last writes: %s", domain_overlay_recorded());
 	patience = deadline_slice(&half, PATIENCE);
 	if (by_name) {
 		*domain = unknown_guest();
@@ -403,6 +400,13 @@ static enum ocf tune_and_await_service(struct domain *domain, const char *how)
 	return await_service(domain);
 }
 
+static enum ocf allow_start(void)
+{
+	auto_free char *records = domain_run_read_records(&call.deadline);
+
+	return domain_overlay_allow_start(records);
+}
+
 static enum ocf start_or_await(void)
 {
 	struct domain domain;
@@ -426,7 +430,9 @@ static enum ocf start_or_await(void)
 	}
 	if (r < 0)
 		return domain_report_unknown(r, &domain, call.state);
-	code = start_guest(&domain);
+	code = allow_start();
+	if (code == OCF_SUCCESS)
+		code = start_guest(&domain);
 	domain_precedence_end();
 	if (code != OCF_SUCCESS)
 		return code;
@@ -440,6 +446,7 @@ static enum ocf start_or_await(void)
 			"guest '%s' stopped immediately after starting", domain.name);
 	}
 	save_state(&domain, NULL);
+	domain_overlay_note_start(&call);
 	domain_service_note_start(&guest.service, call.state);
 	begin_replication(&domain);
 	return tune_and_await_service(&domain, "started");

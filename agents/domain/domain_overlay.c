@@ -4,8 +4,6 @@
 
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <syslog.h>
 
 #include "base/log.h"
@@ -13,19 +11,38 @@
 #include "domain_helper.h"
 #include "domain_settings.h"
 
-#define RECORD_VARIABLE "OCF_RESKEY_CRM_meta_relevo_overlay"
-#define STATE_KEY       "overlay-record"
-#define OVERLAY_PART    8 /* a step may take an eighth of the time that is left */
+#define STATE_KEY    "overlay-record"
+#define OVERLAY_PART 8 /* a step may take an eighth of the time that is left */
+#define RECORD_MAX   4096
 
-/* A recurring monitor keeps its first environment, so the state has what has happened since. */
-enum record { RECORD_AS_SCHEDULED, RECORD_WRITTEN, RECORD_DELETED, RECORD_FAILED };
+/* What this node knows of the record. It knows nothing after a migration or a probe. */
+enum record { RECORD_UNKNOWN, RECORD_PRESENT, RECORD_ABSENT, RECORD_FAILED };
 
-const char *domain_overlay_recorded(void)
+static void note_record(const struct call *call, enum record record)
 {
-	const char *value = getenv(RECORD_VARIABLE);
-	const char *blank = value ? strchr(value, ' ') : NULL;
+	struct state state;
 
-	return blank ? blank + 1 : value;
+	if (state_load(&state, call->state) == 0 &&
+		state_set_number(&state, STATE_KEY, record) == 0)
+		state_save_changes(&state);
+}
+
+enum ocf domain_overlay_allow_start(const char *records)
+{
+	char value[1];
+
+	if (!agent_records_find(records, OVERLAY_RECORD_NAME, value, sizeof(value)))
+		return OCF_SUCCESS;
+	return ocf_fail(OCF_ERR_CONFIGURED, 0,
+		"merge the overlay that the meta attribute " OVERLAY_RECORD_NAME
+		" names, and delete the attribute",
+		"the guest would lack its last writes");
+}
+
+void domain_overlay_note_start(const struct call *call)
+{
+	if (agent_record_resource())
+		note_record(call, RECORD_ABSENT);
 }
 
 /* 1 and a sentence, 0, or -errno. Without libvirt's help, it sees only this node's qemu. */
@@ -55,20 +72,22 @@ static void update_record(const struct call *call, const char *sentence)
 {
 	const struct deadline part = deadline_part(&call->deadline, OVERLAY_PART);
 	const char *resource = agent_record_resource();
-	char value[DOMAIN_WHY_MAX], why[REASON_MAX];
-	enum record before, after = sentence ? RECORD_WRITTEN : RECORD_DELETED;
+	enum record before, after = sentence ? RECORD_PRESENT : RECORD_ABSENT;
+	char value[RECORD_MAX], why[REASON_MAX];
 	struct state state;
 
 	if (!resource)
 		return;
 	state_load(&state, call->state);
 	before = (enum record)state_get_number(&state, STATE_KEY);
-	if (!sentence && (before == RECORD_DELETED ||
-				 (before == RECORD_AS_SCHEDULED && !domain_overlay_recorded())))
+	if (!sentence && before == RECORD_ABSENT)
 		return;
-	snprintf(value, sizeof(value), OVERLAY_RECORD_PREFIX "%.1000s", sentence ? sentence : "");
-	if (agent_record_write(resource, OVERLAY_RECORD_NAME, sentence ? value : NULL, &part, why) <
-		0)
+	snprintf(value, sizeof(value), OVERLAY_RECORD_PREFIX "%.4000s", sentence ? sentence : "");
+	/* A failed query is not repeated, so that a denied access does not burden each monitor. */
+	if ((sentence || before != RECORD_UNKNOWN ||
+		    agent_record_exists(resource, OVERLAY_RECORD_NAME, &part) == 1) &&
+		agent_record_write(
+			resource, OVERLAY_RECORD_NAME, sentence ? value : NULL, &part, why) < 0)
 		after = RECORD_FAILED;
 	if (after == RECORD_FAILED && before != RECORD_FAILED)
 		log_line(LOG_WARNING,
@@ -76,8 +95,7 @@ static void update_record(const struct call *call, const char *sentence)
 			sentence ? "set" : "delete", resource, why,
 			sentence ? "merge the guest's overlay before its next start"
 				 : "delete it if it prevents a start");
-	if (state_load(&state, call->state) == 0 && state_set_number(&state, STATE_KEY, after) == 0)
-		state_save_changes(&state);
+	note_record(call, after);
 }
 
 bool domain_overlay_check(struct domain *domain, const struct call *call, bool records)

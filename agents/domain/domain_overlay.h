@@ -16,7 +16,10 @@
  */
 bool domain_overlay_check(struct domain *domain, const struct call *call, bool records);
 
-/* The sentence in the record that the resource had when this action was scheduled, or NULL. */
-const char *domain_overlay_recorded(void);
+/* Fails a start with its reason if the resource's `records` include that of an overlay. */
+enum ocf domain_overlay_allow_start(const char *records);
+
+/* After the start: spares the first monitor its query. */
+void domain_overlay_note_start(const struct call *call);
 
 #endif

@@ -12,8 +12,9 @@
 #include "cib/pacemaker.h"
 
 #define XPATH_MAX 1024
-#define RECORD_XPATH                                                                               \
-	"/cib/configuration/resources//primitive[@id='%s']/meta_attributes/nvpair[@name='%s']"
+#define RECORDS_XPATH                                                                              \
+	"/cib/configuration/resources//primitive[@id='%s']/meta_attributes"                        \
+	"/nvpair[starts-with(@name,'relevo-')]"
 
 const char *agent_record_resource(void)
 {
@@ -24,24 +25,45 @@ const char *agent_record_resource(void)
 	return getenv("OCF_RESOURCE_INSTANCE");
 }
 
-int agent_record_read(const char *resource, const char *name, const struct deadline *deadline,
-	char *ret, size_t size, char why[REASON_MAX])
+int agent_records_read(const char *resource, const struct deadline *deadline, char **ret_records,
+	char why[REASON_MAX])
 {
 	char xpath[XPATH_MAX];
 	const char *argv[] = { PACEMAKER_CIB, "--xpath", xpath, NULL };
-	auto_free char *text = NULL;
-	const char *value;
 	int r;
 
+	snprintf(xpath, sizeof(xpath), RECORDS_XPATH, resource);
+	r = pacemaker_ask(argv, deadline, ret_records, why);
+	return r < 0 ? r : 0;
+}
+
+bool agent_records_find(const char *records, const char *name, char *ret, size_t size)
+{
+	char attribute[64];
+	const char *element, *value;
+
 	*ret = '\0';
-	snprintf(xpath, sizeof(xpath), RECORD_XPATH, resource, name);
-	r = pacemaker_ask(argv, deadline, &text, why);
-	value = r == 1 ? strstr(text, " value=\"") : NULL;
+	snprintf(attribute, sizeof(attribute), " name=\"%s\"", name);
+	element = records ? strstr(records, attribute) : NULL;
+	if (!element)
+		return false;
+	while (element > records && *element != '<')
+		element--;
+	value = memmem(element, strcspn(element + 1, "<") + 1, " value=\"", strlen(" value=\""));
 	if (value) {
 		value = strchr(value, '"') + 1;
 		snprintf(ret, size, "%.*s", (int)strcspn(value, "\""), value);
 	}
-	return r < 0 ? r : 0;
+	return true;
+}
+
+int agent_record_exists(const char *resource, const char *name, const struct deadline *deadline)
+{
+	auto_free char *records = NULL;
+	char value[1], why[REASON_MAX];
+	int r = agent_records_read(resource, deadline, &records, why);
+
+	return r < 0 ? r : agent_records_find(records, name, value, sizeof(value));
 }
 
 /* A write without quorum would make this partition's CIB replace that of the majority. */
@@ -59,14 +81,6 @@ static int require_quorum(const struct deadline *deadline, char why[REASON_MAX])
 	return -EAGAIN;
 }
 
-static bool lacks_record(const char *resource, const char *name, const struct deadline *deadline)
-{
-	char value[8], why[REASON_MAX];
-
-	return agent_record_read(resource, name, deadline, value, sizeof(value), why) == 0 &&
-	       !*value;
-}
-
 int agent_record_write(const char *resource, const char *name, const char *value,
 	const struct deadline *deadline, char why[REASON_MAX])
 {
@@ -81,7 +95,7 @@ int agent_record_write(const char *resource, const char *name, const char *value
 		return r;
 	r = pacemaker_ask(argv, deadline, NULL, why);
 	/* A renamed resource keeps its ids, so it may have the one that crm_resource chooses. */
-	if (r == -EIO && value && lacks_record(resource, name, deadline)) {
+	if (r == -EIO && value && agent_record_exists(resource, name, deadline) == 0) {
 		random_fill(&number, sizeof(number));
 		snprintf(set, sizeof(set), "%s-%016llx", name, number);
 		argv[ARRAY_SIZE(argv) - 3] = "--set-name";

@@ -4,12 +4,17 @@
 
 #include <stdio.h>
 
+#include "base/cleanup.h"
 #include "base/random.h"
 
 int run_record_read(const char *resource, const struct deadline *deadline, char ret[RUN_RECORD_MAX],
 	char why[REASON_MAX])
 {
-	return agent_record_read(resource, RUN_RECORD_NAME, deadline, ret, RUN_RECORD_MAX, why);
+	auto_free char *records = NULL;
+	int r = agent_records_read(resource, deadline, &records, why);
+
+	agent_records_find(r == 0 ? records : NULL, RUN_RECORD_NAME, ret, RUN_RECORD_MAX);
+	return r;
 }
 
 void run_record_create(char ret[RUN_RECORD_MAX])

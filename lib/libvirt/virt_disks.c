@@ -200,14 +200,14 @@ static bool lies_below(const xmlNode *disk, const char *path)
 	return false;
 }
 
-static bool compare(const xmlDoc *running, const xmlDoc *file, struct domain_overlay *ret)
+static bool compare(const xmlDoc *running, const xmlDoc *file, int skip, struct domain_overlay *ret)
 {
 	for (const xmlNode *disk = first_disk(file); disk; disk = xml_next(disk, "disk")) {
 		const char *path = find_path(disk), *target = find_target(disk);
 		const xmlNode *now = find_disk(running, target);
 
 		/* The writes to a transient disk go to an overlay, and are meant to be lost. */
-		if (!*path || xml_child(now, "transient") || !lies_below(now, path))
+		if (!*path || xml_child(now, "transient") || !lies_below(now, path) || skip-- > 0)
 			continue;
 		snprintf(ret->target, sizeof(ret->target), "%s", target);
 		snprintf(ret->disk, sizeof(ret->disk), "%s", path);
@@ -217,10 +217,10 @@ static bool compare(const xmlDoc *running, const xmlDoc *file, struct domain_ove
 	return false;
 }
 
-int domain_overlay_find(const char *running, const char *file, struct domain_overlay *ret)
+int domain_overlay_find(const char *running, const char *file, int skip, struct domain_overlay *ret)
 {
 	xmlDoc *now = xml_read(running, strlen(running)), *then = xml_read(file, strlen(file));
-	int found = now && then ? compare(now, then, ret) : -EBADMSG;
+	int found = now && then ? compare(now, then, skip, ret) : -EBADMSG;
 
 	xmlFreeDoc(now);
 	xmlFreeDoc(then);
@@ -229,15 +229,21 @@ int domain_overlay_find(const char *running, const char *file, struct domain_ove
 
 int domain_overlay_answer(const char *running, const char *file)
 {
+	char sentence[HELPER_ANSWER_MAX / 2] = "";
 	struct domain_overlay found;
-	int r = running && file ? domain_overlay_find(running, file, &found) : -EBADMSG;
+	int r = -EBADMSG;
 
+	for (int i = 0; running && file && (r = domain_overlay_find(running, file, i, &found)) == 1;
+		i++) {
+		size_t used = strlen(sentence);
+
+		snprintf(sentence + used, sizeof(sentence) - used,
+			"%s '%s' is in '%.1000s', and no longer in '%.1000s'",
+			i ? ";" : "since a snapshot", found.target, found.overlay, found.disk);
+	}
 	if (r < 0)
 		return helper_answer(-r, "cannot read the guest's definition or its state");
-	if (r == 0)
-		return helper_answer(0, "%s", "");
-	return helper_answer(0, "since a snapshot '%s' is in '%.1000s', and no longer in '%.1000s'",
-		found.target, found.overlay, found.disk);
+	return helper_answer(0, "%s", sentence);
 }
 
 static bool add_name(char *list, size_t size, const char *name)

@@ -76,11 +76,13 @@ struct domain_overlay {
 };
 
 /*
- * 1 if a disk in the XML of the running guest has, somewhere below it, the one that its
- * file describes under that name. A disk that was only replaced is none. `running` may also be
- * the guest's status (guest_status.h). 0 if there is none; -EBADMSG if a text is not XML.
+ * 1 if a disk in the XML of the running guest has, somewhere below it, the one that its file
+ * describes under that name; the first `skip` such disks are passed over. A disk that was only
+ * replaced does not count. `running` may also be the guest's status (guest_status.h). Otherwise 0,
+ * or -EBADMSG if a text is not XML.
  */
-int domain_overlay_find(const char *running, const char *file, struct domain_overlay *ret);
+int domain_overlay_find(
+	const char *running, const char *file, int skip, struct domain_overlay *ret);
 
 /* A helper's answer (helper.h) to that question: a sentence or "". A text may be NULL. */
 int domain_overlay_answer(const char *running, const char *file);

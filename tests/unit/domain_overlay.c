@@ -18,17 +18,28 @@ static void none(const char *running, const char *what)
 {
 	struct domain_overlay found;
 
-	ok(domain_overlay_find(running, file, &found) == 0, "%s", what);
+	ok(domain_overlay_find(running, file, 0, &found) == 0, "%s", what);
 }
 
 static void one(const char *running, const char *target, const char *disk, const char *what)
 {
 	struct domain_overlay found = { "", "", "" };
 
-	ok(domain_overlay_find(running, file, &found) == 1, "%s", what);
+	ok(domain_overlay_find(running, file, 0, &found) == 1, "%s", what);
 	same_text(found.target, target, "... the disk");
 	same_text(found.disk, disk, "... what the file names");
 	same_text(found.overlay, "/srv/new", "... where the guest writes");
+}
+
+static void test_several(void)
+{
+	static const char running[] = GUEST(DISK("/srv/one", "vda", LAYER("/srv/a", ""))
+			DISK("/srv/two", "vdb", LAYER("/dev/drbd1", "")));
+	struct domain_overlay found = { "", "", "" };
+
+	same(domain_overlay_find(running, file, 1, &found), 1, "a second disk with an overlay");
+	same_text(found.overlay, "/srv/two", "... is named");
+	same(domain_overlay_find(running, file, 2, &found), 0, "... and is the last");
 }
 
 int main(void)
@@ -40,7 +51,7 @@ int main(void)
 	none(GUEST(DISK("/srv/new", "vda", LAYER("/srv/a", "") "<transient/>")),
 		"a transient disk");
 	none(GUEST(""), "no disks");
-	ok(domain_overlay_find("<domain>", file, &(struct domain_overlay){ 0 }) < 0,
+	ok(domain_overlay_find("<domain>", file, 0, &(struct domain_overlay){ 0 }) < 0,
 		"half an XML proves nothing");
 	one(GUEST(DISK("/srv/new", "vda", LAYER("/srv/a", ""))), "vda", "/srv/a", "one snapshot");
 	one(GUEST(DISK("/srv/new", "vda", LAYER("/srv/one", LAYER("/srv/a", LAYER("/srv/t", ""))))),
@@ -51,5 +62,6 @@ int main(void)
 	one("<domstatus><monitor/>" GUEST(
 		    DISK("/srv/new", "vda", LAYER("/srv/a", ""))) "</domstatus>",
 		"vda", "/srv/a", "in libvirt's status file");
+	test_several();
 	return done();
 }

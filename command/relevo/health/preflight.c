@@ -59,7 +59,7 @@ static const struct rule rules[PREFLIGHT_PROBLEMS][PREFLIGHT_ACTIONS] = {
 	[PROBLEM_ACTION_FAILED]      = { ANY(STOP),         OTHERS(STOP), NONE,      NONE,         NONE },
 	[PROBLEM_MIGRATION_FAILED]   = { ANY(STOP),         OTHERS(STOP), NONE,      NONE,         NONE },
 	[PROBLEM_DEGRADED]           = { ANY(STOP),         OTHERS(STOP), ANY(WAIT), NONE,         NONE },
-	[PROBLEM_DIVERTED]           = { ANY(STOP),         OWN(STOP),    OTHERS(STOP), ANY(STOP), NONE },
+	[PROBLEM_DIVERTED]           = { ANY(STOP),         OWN(STOP),    OTHERS(STOP), ANY(STOP), ANY(WARN) },
 
 	[PROBLEM_HOST_UNFIT]         = { ANY(STOP),         OTHERS(STOP), OWN(WAIT), OWN(STOP),    NONE },
 	[PROBLEM_HOST_RECOVERING]    = { ANY(STOP),         OTHERS(WARN), OWN(WAIT), OWN(WAIT),    NONE },

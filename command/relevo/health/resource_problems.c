@@ -8,6 +8,7 @@
 #include "cluster/data_records.h"
 #include "cluster/history.h"
 #include "cluster/replica_state.h"
+#include "cluster/resource_status.h"
 
 void advise_resync(struct finder *finder, const char *host)
 {
@@ -68,7 +69,7 @@ static void find_degraded(struct finder *finder, const struct cluster_service *s
 				cluster->cib, cluster->node[i].name, xml_get(part, "id"), NULL);
 			char text[PROBLEM_MAX / 2];
 
-			if (!reason || overlay_record_read(part, true))
+			if (!reason)
 				continue;
 			advise_degraded(finder, service, i, xml_get(part, "id"));
 			report_problem(finder, PROBLEM_DEGRADED,
@@ -101,28 +102,34 @@ static void report_unmanaged(struct finder *finder, const struct cluster_service
 		"is unmanaged: the cluster does not start, stop or move it");
 }
 
-static void find_overlays(struct finder *finder, const struct cluster_service *service)
+static void find_overlay(
+	struct finder *finder, const struct cluster_service *service, const xmlNode *primitive)
 {
-	bool is_active = node_set_any(service->on);
+	const struct cluster_state *cluster = &finder->query->cluster;
+	const char *id = xml_get(primitive, "id"), *overlay;
+	node_set nodes = { 0 };
+	int node;
 
-	cib_each_part (part, service->resource) {
-		const char *overlay = overlay_record_read(part, is_active);
-
-		if (!overlay)
-			continue;
-		if (is_active)
-			set_advice(finder,
-				"On its host, merge each such disk with virsh blockcommit VM DISK --active --pivot --base PATH, where PATH is the disk in the VM's definition. Then run virsh snapshot-delete VM SNAPSHOT --metadata.",
-				NULL);
-		else
-			set_advice(finder,
-				"Merge the overlay of each disk with qemu-img commit -b PATH OVERLAY, where PATH is the disk in the VM's definition. After that, or to give up the writes in the overlays, this allows a start.",
-				"crm_resource", "--resource", xml_get(part, "id"), "--meta",
-				"--delete-parameter", OVERLAY_RECORD_NAME, NULL);
-		report_problem(finder, PROBLEM_DIVERTED,
-			about_resource_on(service->name, service->on),
-			"cannot start again until its overlay is merged: %s", overlay);
+	if (!overlay_record_read(primitive, false))
+		return;
+	node = cluster_node_number(cluster, status_active_node(cluster->status, id));
+	overlay = overlay_record_read(primitive, node >= 0);
+	if (!overlay)
+		return;
+	if (node >= 0) {
+		nodes = node_set_of(node);
+		set_advice(finder,
+			"On its host, merge each such disk with virsh blockcommit VM DISK --active --pivot --delete --base PATH, where PATH is the disk in the VM's definition. Then run virsh snapshot-delete VM SNAPSHOT --metadata. If this report stays after that, delete the meta attribute " OVERLAY_RECORD_NAME
+			".",
+			NULL);
+	} else {
+		set_advice(finder,
+			"Merge each overlay with qemu-img commit -b PATH OVERLAY, where PATH is the disk in the VM's definition. Skip an overlay that was already merged: a second merge damages the disk. This then allows a start.",
+			"crm_resource", "--resource", id, "--meta", "--delete-parameter",
+			OVERLAY_RECORD_NAME, NULL);
 	}
+	report_problem(finder, PROBLEM_DIVERTED, about_resource_on(service->name, nodes),
+		"cannot start again until its overlay is merged: %s", overlay);
 }
 
 void find_service_problems(struct finder *finder, const struct cluster_service *service)
@@ -130,7 +137,8 @@ void find_service_problems(struct finder *finder, const struct cluster_service *
 	if (!service->managed)
 		report_unmanaged(finder, service);
 	find_degraded(finder, service);
-	find_overlays(finder, service);
+	cib_each_part (part, service->resource)
+		find_overlay(finder, service, part);
 }
 
 /* The nodes in a list such as "a,b". */

@@ -312,7 +312,7 @@ static enum exit_code check_overlays(const struct role_change *change, bool runs
 		if (!overlay)
 			continue;
 		if (change->is_restart || change->spares_hosts || (runs && !is_active))
-			return cli_error(0, "relevo status says how to merge it or give it up",
+			return cli_error(0, "relevo status says how to merge it",
 				"'%s' cannot start until its overlay is merged: %s", id, overlay);
 		if (!runs)
 			cli_print_line(stdout,

@@ -90,9 +90,13 @@ teardown() {
 @test "a merge while the VM runs deletes the record, and the VM restarts with its writes" {
 	take_snapshot 1
 	until_true 20 has_record
+	epoch=$(lab run c cibadmin --query | grep -o ' epoch="[0-9]*"')
+	lab run a crm_resource --resource g1 --meta --set-parameter relevo-overlay --parameter-value "$(has_record)"
+	[ "$(lab run c cibadmin --query | grep -o ' epoch="[0-9]*"')" = "$epoch" ] # as each monitor writes it
 	run -1 lab run c relevo status
 	[[ $output = *"until its overlay is merged"*"--base PATH"* ]] || fail "$output"
-	lab run a virsh blockcommit g1 vdb --active --pivot --base $DISK
+	lab run a virsh blockcommit g1 vdb --active --pivot --delete --base $DISK
+	[ ! -e "$STATE/disks/overlay" ]
 	until_true 20 has_no_record
 	set_role Stopped
 	set_role Started
@@ -122,6 +126,14 @@ teardown() {
 	lab run a virsh blockcommit g1 vdb --active --pivot --base $DISK
 	set_role Stopped
 	has_no_record
+}
+
+@test "a node that has not written the record deletes it" {
+	set_monitor false
+	resource --meta --set-parameter relevo-overlay --parameter-value '1 of another node'
+	lab run a sed -i /^overlay-record=/d /run/relevo/domain-g1
+	set_monitor true
+	until_true 20 has_no_record
 }
 
 @test "a stop that saves the definition deletes the record" {
