@@ -8,7 +8,6 @@
 #include <string.h>
 #include <syslog.h>
 
-#include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/log.h"
 #include "base/state.h"
@@ -400,13 +399,6 @@ static enum ocf tune_and_await_service(struct domain *domain, const char *how)
 	return await_service(domain);
 }
 
-static enum ocf allow_start(void)
-{
-	auto_free char *records = domain_run_read_records(&call.deadline);
-
-	return domain_overlay_allow_start(records);
-}
-
 static enum ocf start_or_await(void)
 {
 	struct domain domain;
@@ -430,9 +422,7 @@ static enum ocf start_or_await(void)
 	}
 	if (r < 0)
 		return domain_report_unknown(r, &domain, call.state);
-	code = allow_start();
-	if (code == OCF_SUCCESS)
-		code = start_guest(&domain);
+	code = start_guest(&domain);
 	domain_precedence_end();
 	if (code != OCF_SUCCESS)
 		return code;
@@ -446,7 +436,6 @@ static enum ocf start_or_await(void)
 			"guest '%s' stopped immediately after starting", domain.name);
 	}
 	save_state(&domain, NULL);
-	domain_overlay_note_start(&call);
 	domain_service_note_start(&guest.service, call.state);
 	begin_replication(&domain);
 	return tune_and_await_service(&domain, "started");
@@ -463,15 +452,20 @@ static enum ocf start(void)
 	return code;
 }
 
-/* Writes the guest's XML back to its file, in a quarter of the time. Errors are only logged. */
-static void keep_config(struct domain *domain)
+/*
+ * Writes the guest's XML back to its file, in a quarter of the time. True if that was wanted and
+ * has succeeded. Errors are only logged.
+ */
+static bool keep_config(struct domain *domain)
 {
 	struct deadline slice = deadline_part(&call.deadline, REQUEST_PART);
+	int r;
 
-	if (guest.claim.config && (guest.save_config || guest.sync_config))
-		domain_log_config(
-			domain_keep_config(domain, guest.claim.config, guest.sync_config, &slice),
-			domain);
+	if (!guest.claim.config || (!guest.save_config && !guest.sync_config))
+		return false;
+	r = domain_keep_config(domain, guest.claim.config, guest.sync_config, &slice);
+	domain_log_config(r, domain);
+	return r >= 0;
 }
 
 static enum storage_loss find_loss(void)
@@ -499,6 +493,7 @@ static enum ocf end_guest(struct domain *domain)
 {
 	size_t earlier = unflushed.count;
 	struct domain_mirrors mirrors;
+	bool has_overlay;
 	int r;
 
 	domain_mirrors_recall(&mirrors, &guest.mirrors, call.state);
@@ -508,8 +503,9 @@ static enum ocf end_guest(struct domain *domain)
 	if (loss != LOSS_NONE || domain_check_process(domain, call.state) == DOMAIN_FROZEN)
 		return kill_guest(domain, &mirrors);
 	begin_replication(domain);
-	keep_config(domain);
-	domain_overlay_check(domain, &call, true);
+	has_overlay = domain_overlay_check(domain, &call, true);
+	if (keep_config(domain) && has_overlay)
+		domain_overlay_check(domain, &call, true); /* the definition now names it */
 	domain_run_record(call.state, &call.deadline);
 	if (guest.snapshot && !domain_is_deaf(domain, &call.deadline)) {
 		r = domain_save(domain, guest.snapshot, &call.deadline);

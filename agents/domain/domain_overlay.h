@@ -2,7 +2,7 @@
 /*
  * After an external snapshot a VM writes to an overlay that its definition does not name, so a
  * start from the definition would lose those writes. While that lasts, monitor and stop keep a
- * record in the CIB (agent_record.h), and no node starts a VM that has the record.
+ * record in the CIB (agent_record.h), and no node boots a VM that has the record.
  */
 #ifndef RELEVO_DOMAIN_OVERLAY_H
 #define RELEVO_DOMAIN_OVERLAY_H
@@ -16,10 +16,10 @@
  */
 bool domain_overlay_check(struct domain *domain, const struct call *call, bool records);
 
-/* Fails a start with its reason if the resource's `records` include that of an overlay. */
-enum ocf domain_overlay_allow_start(const char *records);
-
-/* After the start: spares the first monitor its query. */
-void domain_overlay_note_start(const struct call *call);
+/*
+ * False and a reason if the resource's `records` include that of an overlay. Otherwise the state
+ * called `name` notes the absence, which spares the first monitor its query.
+ */
+bool domain_overlay_allows_boot(struct domain *domain, const char *records, const char *name);
 
 #endif

@@ -11,11 +11,13 @@
 #include <unistd.h>
 
 #include "base/child.h"
+#include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/helper.h"
 #include "base/log.h"
 #include "base/process.h"
 #include "base/state.h"
+#include "cib/run_record.h"
 #include "domain.h"
 #include "domain_condition.h"
 #include "domain_find.h"
@@ -23,6 +25,7 @@
 #include "domain_helper.h"
 #include "domain_lease.h"
 #include "domain_mirrors.h"
+#include "domain_overlay.h"
 #include "domain_power.h"
 #include "domain_run.h"
 #include "domain_settings.h"
@@ -34,6 +37,8 @@
 #include "guest/qemu.h"
 #include "guest/xen.h"
 #include "ocf/agent.h"
+
+#define RECORDS_PART 8 /* their query may take an eighth of the time that is left */
 
 /* A guest that ignores a request to shut down is asked again after this many ms. */
 #define SHUTDOWN_INTERVAL 5000
@@ -506,6 +511,34 @@ static int start_resources(struct domain *domain, const struct deadline *deadlin
 }
 
 /*
+ * Reads the resource's records. False and a reason if they forbid a boot from the definition. A CIB
+ * that does not answer must not keep all VMs down.
+ */
+static bool prepare_boot(struct domain *domain, const char *name, const struct deadline *deadline)
+{
+	const char *resource = agent_record_resource();
+	auto_free char *records = NULL;
+	char value[1], why[REASON_MAX];
+	int r;
+
+	if (!resource)
+		return true;
+	r = agent_records_read(
+		resource, deadline_within_part(deadline, RECORDS_PART), &records, why);
+	if (r < 0)
+		log_line(LOG_WARNING,
+			"cannot check whether '%s' has an unmerged overlay: %s (see whether it has the meta attribute " OVERLAY_RECORD_NAME
+			")",
+			resource, why);
+	else if (!domain_overlay_allows_boot(domain, records, name))
+		return false;
+	if (r < 0 || guest.snapshot ||
+		agent_records_find(records, RUN_RECORD_NAME, value, sizeof(value)))
+		domain_run_begin(name);
+	return true;
+}
+
+/*
  * Restores the guest from its snapshot or, without one, starts it from the XML at `path`. As
  * domain_create().
  */
@@ -518,8 +551,8 @@ static int restore_or_create(struct domain *domain, const char *path, const char
 		return 0;
 	if (r == 0 && guest.start_resources)
 		r = start_resources(domain, deadline);
-	if (r == 0)
-		domain_run_begin(name);
+	if (r == 0 && !prepare_boot(domain, name, deadline))
+		return DOMAIN_REFUSED;
 	r = r == 0 ? domain_create(domain, path, deadline, ret_notes) : domain_refusal(r);
 	while (r == DOMAIN_REFUSED && domain_await_lease(domain, deadline))
 		r = domain_create(domain, path, deadline, ret_notes);

@@ -3,7 +3,6 @@
 #include "domain_run.h"
 
 #include <errno.h>
-#include <stdlib.h>
 #include <syslog.h>
 
 #include "base/log.h"
@@ -16,9 +15,6 @@
 
 enum renewal { RENEWAL_DONE, RENEWAL_DUE, RENEWAL_FAILED };
 
-/* True if this start has seen that there is no record, which saves a query after the boot. */
-static bool is_record_missing;
-
 static void note_renewal(const char *name, enum renewal renewal)
 {
 	struct state state;
@@ -27,29 +23,9 @@ static void note_renewal(const char *name, enum renewal renewal)
 		state_save_changes(&state);
 }
 
-char *domain_run_read_records(const struct deadline *deadline)
-{
-	const struct deadline part = deadline_part(deadline, CIB_PART);
-	const char *resource = agent_record_resource();
-	char value[RUN_RECORD_MAX], why[REASON_MAX];
-	char *records = NULL;
-
-	if (!resource)
-		return NULL;
-	if (agent_records_read(resource, &part, &records, why) < 0) {
-		log_line(LOG_WARNING, "cannot check whether '%s' has an unmerged overlay: %s",
-			resource, why);
-		free(records);
-		return NULL;
-	}
-	is_record_missing = !agent_records_find(records, RUN_RECORD_NAME, value, sizeof(value));
-	return records;
-}
-
 void domain_run_begin(const char *name)
 {
-	if (agent_record_resource() && (guest.snapshot || !is_record_missing))
-		note_renewal(name, RENEWAL_DUE);
+	note_renewal(name, RENEWAL_DUE);
 }
 
 void domain_run_record(const char *name, const struct deadline *deadline)

@@ -9,12 +9,6 @@
 
 #include "base/deadline.h"
 
-/*
- * Before a start: the resource's records (agent_record.h), for free(). NULL if there are none, or
- * with a warning if the CIB does not answer, which must not keep all VMs down.
- */
-char *domain_run_read_records(const struct deadline *deadline);
-
 /* Before a boot: notes in the state called `name` that the renewal is due. */
 void domain_run_begin(const char *name);
 

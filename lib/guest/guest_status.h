@@ -38,7 +38,9 @@ int domain_status_load(const char *folder, const char *name, struct domain_statu
  */
 int domain_status_monitor(const char *folder, const char *name, char *ret, size_t size);
 
-/* 1 if a disk of this guest of qemu is an overlay, 0 if not, or -errno. `ret_path` is its status.
+/*
+ * 1 if a disk of this guest of qemu is an overlay, 0 if not, or -errno. `ret_path` is its status
+ * file.
  */
 int domain_status_has_overlay(const char *name, char ret_path[PATH_MAX]);
 

@@ -200,14 +200,23 @@ static bool lies_below(const xmlNode *disk, const char *path)
 	return false;
 }
 
-static bool compare(const xmlDoc *running, const xmlDoc *file, int skip, struct domain_overlay *ret)
+/* The writes to a transient disk go to an overlay, and are meant to be lost. */
+static bool is_diverted(const xmlNode *now, const char *path, bool any_other)
+{
+	if (!*path || !now || xml_child(now, "transient"))
+		return false;
+	return lies_below(now, path) ||
+	       (any_other && !xml_child(now, "readonly") && strcmp(find_path(now), path) != 0);
+}
+
+static bool compare(const xmlDoc *running, const xmlDoc *file, bool any_other, int skip,
+	struct domain_overlay *ret)
 {
 	for (const xmlNode *disk = first_disk(file); disk; disk = xml_next(disk, "disk")) {
 		const char *path = find_path(disk), *target = find_target(disk);
 		const xmlNode *now = find_disk(running, target);
 
-		/* The writes to a transient disk go to an overlay, and are meant to be lost. */
-		if (!*path || xml_child(now, "transient") || !lies_below(now, path) || skip-- > 0)
+		if (!is_diverted(now, path, any_other) || skip-- > 0)
 			continue;
 		snprintf(ret->target, sizeof(ret->target), "%s", target);
 		snprintf(ret->disk, sizeof(ret->disk), "%s", path);
@@ -217,23 +226,25 @@ static bool compare(const xmlDoc *running, const xmlDoc *file, int skip, struct 
 	return false;
 }
 
-int domain_overlay_find(const char *running, const char *file, int skip, struct domain_overlay *ret)
+int domain_overlay_find(
+	const char *running, const char *file, bool any_other, int skip, struct domain_overlay *ret)
 {
 	xmlDoc *now = xml_read(running, strlen(running)), *then = xml_read(file, strlen(file));
-	int found = now && then ? compare(now, then, skip, ret) : -EBADMSG;
+	int found = now && then ? compare(now, then, any_other, skip, ret) : -EBADMSG;
 
 	xmlFreeDoc(now);
 	xmlFreeDoc(then);
 	return found;
 }
 
-int domain_overlay_answer(const char *running, const char *file)
+int domain_overlay_answer(const char *running, const char *file, bool any_other)
 {
 	char sentence[HELPER_ANSWER_MAX / 2] = "";
 	struct domain_overlay found;
 	int r = -EBADMSG;
 
-	for (int i = 0; running && file && (r = domain_overlay_find(running, file, i, &found)) == 1;
+	for (int i = 0; running && file &&
+			(r = domain_overlay_find(running, file, any_other, i, &found)) == 1;
 		i++) {
 		size_t used = strlen(sentence);
 

@@ -78,14 +78,14 @@ struct domain_overlay {
 /*
  * 1 if a disk in the XML of the running guest has, somewhere below it, the one that its file
  * describes under that name; the first `skip` such disks are passed over. A disk that was only
- * replaced does not count. `running` may also be the guest's status (guest_status.h). Otherwise 0,
- * or -EBADMSG if a text is not XML.
+ * replaced counts with `any_other`. `running` may also be the guest's status (guest_status.h).
+ * Otherwise 0, or -EBADMSG if a text is not XML.
  */
-int domain_overlay_find(
-	const char *running, const char *file, int skip, struct domain_overlay *ret);
+int domain_overlay_find(const char *running, const char *file, bool any_other, int skip,
+	struct domain_overlay *ret);
 
 /* A helper's answer (helper.h) to that question: a sentence or "". A text may be NULL. */
-int domain_overlay_answer(const char *running, const char *file);
+int domain_overlay_answer(const char *running, const char *file, bool any_other);
 
 /*
  * Which disks of a domain a backup takes, and the XML by which libvirt lets others read them while

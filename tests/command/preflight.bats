@@ -59,8 +59,6 @@ drill_is_refused() { # PATTERN
 	run -2 relevo restart web --limit=2s "${OPTIONS[@]}"
 	has "$words"
 	cmp cib.xml before.xml
-	run -0 relevo drain b "${OPTIONS[@]}"
-	cp before.xml cib.xml
 	run relevo stop web --limit=2s "${OPTIONS[@]}"
 	has "^Warning: .*$words"
 	settle

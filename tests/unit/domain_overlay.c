@@ -18,14 +18,14 @@ static void none(const char *running, const char *what)
 {
 	struct domain_overlay found;
 
-	ok(domain_overlay_find(running, file, 0, &found) == 0, "%s", what);
+	ok(domain_overlay_find(running, file, false, 0, &found) == 0, "%s", what);
 }
 
 static void one(const char *running, const char *target, const char *disk, const char *what)
 {
 	struct domain_overlay found = { "", "", "" };
 
-	ok(domain_overlay_find(running, file, 0, &found) == 1, "%s", what);
+	ok(domain_overlay_find(running, file, false, 0, &found) == 1, "%s", what);
 	same_text(found.target, target, "... the disk");
 	same_text(found.disk, disk, "... what the file names");
 	same_text(found.overlay, "/srv/new", "... where the guest writes");
@@ -37,9 +37,21 @@ static void test_several(void)
 			DISK("/srv/two", "vdb", LAYER("/dev/drbd1", "")));
 	struct domain_overlay found = { "", "", "" };
 
-	same(domain_overlay_find(running, file, 1, &found), 1, "a second disk with an overlay");
+	same(domain_overlay_find(running, file, false, 1, &found), 1,
+		"a second disk with an overlay");
 	same_text(found.overlay, "/srv/two", "... is named");
-	same(domain_overlay_find(running, file, 2, &found), 0, "... and is the last");
+	same(domain_overlay_find(running, file, false, 2, &found), 0, "... and is the last");
+}
+
+static void test_replaced(void)
+{
+	static const char pulled[] = GUEST(DISK("/srv/new", "vda", ""));
+	static const char medium[] = GUEST(DISK("/srv/new", "vda", "<readonly/>"));
+	struct domain_overlay found;
+
+	same(domain_overlay_find(pulled, file, true, 0, &found), 1, "an overlay without its chain");
+	same(domain_overlay_find(medium, file, true, 0, &found), 0, "another read-only medium");
+	same(domain_overlay_find(file, file, true, 0, &found), 0, "the disks of the definition");
 }
 
 int main(void)
@@ -51,7 +63,7 @@ int main(void)
 	none(GUEST(DISK("/srv/new", "vda", LAYER("/srv/a", "") "<transient/>")),
 		"a transient disk");
 	none(GUEST(""), "no disks");
-	ok(domain_overlay_find("<domain>", file, 0, &(struct domain_overlay){ 0 }) < 0,
+	ok(domain_overlay_find("<domain>", file, false, 0, &(struct domain_overlay){ 0 }) < 0,
 		"half an XML proves nothing");
 	one(GUEST(DISK("/srv/new", "vda", LAYER("/srv/a", ""))), "vda", "/srv/a", "one snapshot");
 	one(GUEST(DISK("/srv/new", "vda", LAYER("/srv/one", LAYER("/srv/a", LAYER("/srv/t", ""))))),
@@ -63,5 +75,6 @@ int main(void)
 		    DISK("/srv/new", "vda", LAYER("/srv/a", ""))) "</domstatus>",
 		"vda", "/srv/a", "in libvirt's status file");
 	test_several();
+	test_replaced();
 	return done();
 }

@@ -122,14 +122,18 @@ static void find_overlay(
 			"On its host, merge each such disk with virsh blockcommit VM DISK --active --pivot --delete --base PATH, where PATH is the disk in the VM's definition. Then run virsh snapshot-delete VM SNAPSHOT --metadata. If this report stays after that, delete the meta attribute " OVERLAY_RECORD_NAME
 			".",
 			NULL);
+	} else if (*cib_parameter(primitive, "snapshot")) {
+		set_advice(finder,
+			"If the VM's memory was saved, this resumes it, and you can then merge the overlay. Otherwise the start fails: see External snapshots in the manual.",
+			"relevo", "start", service->name, NULL);
 	} else {
 		set_advice(finder,
-			"Merge each overlay with qemu-img commit -b PATH OVERLAY, where PATH is the disk in the VM's definition. Skip an overlay that was already merged: a second merge damages the disk. This then allows a start.",
+			"Merge each overlay with qemu-img commit -b PATH OVERLAY, where PATH is the disk in the VM's definition. Skip the merge if the VM has run without that overlay since, as after an earlier merge: it would damage the disk. This then allows a start.",
 			"crm_resource", "--resource", id, "--meta", "--delete-parameter",
 			OVERLAY_RECORD_NAME, NULL);
 	}
 	report_problem(finder, PROBLEM_DIVERTED, about_resource_on(service->name, nodes),
-		"cannot start again until its overlay is merged: %s", overlay);
+		"cannot boot again until its overlay is merged: %s", overlay);
 }
 
 void find_service_problems(struct finder *finder, const struct cluster_service *service)

@@ -300,23 +300,27 @@ static void list_cleaned(struct role_change *change, const xmlNode *status)
 	cluster_state_free(cluster);
 }
 
-/* The agent would refuse the start, and a restore would replace the base of the overlay. */
+/*
+ * The agent would refuse a boot, though not the resumption of saved memory. A restore or a
+ * rollback, which sets `spares_hosts`, would replace the base of the overlay.
+ */
 static enum exit_code check_overlays(const struct role_change *change, bool runs)
 {
 	for (int i = 0; i < change->primitives.count; i++) {
 		const char *id = change->primitives.word[i];
 		bool is_active = *status_active_node(scheduler_status(change->reply), id);
-		const char *overlay =
-			overlay_record_read(cib_find_primitive(change->cib, id), is_active);
+		const xmlNode *primitive = cib_find_primitive(change->cib, id);
+		const char *overlay = overlay_record_read(primitive, is_active);
 
 		if (!overlay)
 			continue;
-		if (change->is_restart || change->spares_hosts || (runs && !is_active))
+		if (change->is_restart || change->spares_hosts ||
+			(runs && !is_active && !*cib_parameter(primitive, "snapshot")))
 			return cli_error(0, "relevo status says how to merge it",
-				"'%s' cannot start until its overlay is merged: %s", id, overlay);
+				"'%s' cannot boot until its overlay is merged: %s", id, overlay);
 		if (!runs)
 			cli_print_line(stdout,
-				"Warning: '%s' cannot start again until its overlay is merged: %s.",
+				"Warning: '%s' cannot boot again until its overlay is merged: %s.",
 				id, overlay);
 	}
 	return EXIT_OK;

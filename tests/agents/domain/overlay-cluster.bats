@@ -82,6 +82,7 @@ teardown() {
 	set_role Stopped
 	resource --meta --delete-parameter relevo-overlay
 	resource --delete-parameter save_config_on_stop
+	resource --delete-parameter snapshot
 	resource --cleanup
 	set_monitor true
 	rm -f "$STATE/disks/overlay"
@@ -134,6 +135,29 @@ teardown() {
 	lab run a sed -i /^overlay-record=/d /run/relevo/domain-g1
 	set_monitor true
 	until_true 20 has_no_record
+}
+
+@test "the record stays if the base is pulled into the overlay" {
+	take_snapshot 6
+	until_true 20 has_record
+	lab run a virsh blockpull g1 vdb --wait
+	set_role Stopped
+	has_record
+}
+
+@test "saved memory is resumed with its overlay" {
+	set_role Stopped
+	resource --set-parameter snapshot --parameter-value /run/lab/disks
+	set_role Started
+	take_snapshot 7
+	set_role Stopped
+	has_record
+	lab run c relevo start g1 --yes
+	lab run a virsh blockcommit g1 vdb --active --pivot --delete --base $DISK
+	until_true 20 has_no_record
+	disk_has 7
+	set_role Stopped
+	rm "$STATE"/disks/g1.state*
 }
 
 @test "a stop that saves the definition deletes the record" {
