@@ -107,6 +107,14 @@ static void update_record(
 			sentence ? "set" : "delete", resource, why,
 			sentence ? "merge the guest's overlay before its next start"
 				 : "delete it if it prevents a start");
+	else if (after == RECORD_PRESENT && before != RECORD_PRESENT)
+		log_line(LOG_WARNING, "'%s' cannot boot again until its overlay is merged: %s",
+			resource, sentence);
+	else if (after == RECORD_ABSENT)
+		log_line(LOG_NOTICE,
+			"'%s' uses the disks of its definition, so " OVERLAY_RECORD_NAME
+			" is deleted",
+			resource);
 	note_record(call->state, after);
 }
 

@@ -527,8 +527,7 @@ static bool prepare_boot(struct domain *domain, const char *name, const struct d
 		resource, deadline_within_part(deadline, RECORDS_PART), &records, why);
 	if (r < 0)
 		log_line(LOG_WARNING,
-			"cannot check whether '%s' has an unmerged overlay: %s (see whether it has the meta attribute " OVERLAY_RECORD_NAME
-			")",
+			"cannot check whether '%s' has an unmerged overlay: %s (the log of its previous host names such an overlay)",
 			resource, why);
 	else if (!domain_overlay_allows_boot(domain, records, name))
 		return false;

@@ -656,6 +656,14 @@ exit-reason='gets no answer from a disk'/></lrm_resource></lrm_resources></lrm><
 	has "${lines[-1]}" 'kvm-01 would then be fenced' 'accept the risk with relevo stop'
 }
 
+@test "a restore refuses a stopped VM that has an unmerged overlay" {
+	make_hosts
+	on_files
+	CIB_file=$WORK/cib.xml /usr/sbin/crm_resource --resource vm_web --meta --set-parameter relevo-overlay --parameter-value '1 new'
+	run -2 relevo restore backup --replace --timeout=60s </dev/null
+	has "${lines[-1]}" 'has an unmerged overlay'
+}
+
 @test "remove leaves another host's libvirt domain alone that only has the VM's name" {
 	make_hosts
 	on_files

@@ -75,5 +75,8 @@ drill_is_refused() { # PATTERN
 	crm_resource --resource web --meta --set-parameter relevo-overlay --parameter-value '1 in /srv/overlay'
 	crm_resource --resource web --set-parameter save_config_on_stop --parameter-value true
 	settle
+	run -1 status
+	has 'web.*cannot fail over until its overlay is merged'
+	drill_is_refused 'web.*overlay'
 	is_offered move web b
 }

@@ -106,16 +106,13 @@ static void find_overlay(
 	struct finder *finder, const struct cluster_service *service, const xmlNode *primitive)
 {
 	const struct cluster_state *cluster = &finder->query->cluster;
-	const char *id = xml_get(primitive, "id"), *overlay;
+	const char *id = xml_get(primitive, "id"), *overlay = overlay_record_read(primitive, false);
 	node_set nodes = { 0 };
 	int node;
 
-	if (!overlay_record_read(primitive, false))
-		return;
-	node = cluster_node_number(cluster, status_active_node(cluster->status, id));
-	overlay = overlay_record_read(primitive, node >= 0);
 	if (!overlay)
 		return;
+	node = cluster_node_number(cluster, status_active_node(cluster->status, id));
 	if (node >= 0) {
 		nodes = node_set_of(node);
 		set_advice(finder,
@@ -128,12 +125,16 @@ static void find_overlay(
 			"relevo", "start", service->name, NULL);
 	} else {
 		set_advice(finder,
-			"Merge each overlay with qemu-img commit -b PATH OVERLAY, where PATH is the disk in the VM's definition. Skip the merge if the VM has run without that overlay since, as after an earlier merge: it would damage the disk. This then allows a start.",
+			"Run relevo stop first, so that the cluster leaves the disks alone. Merge each overlay with qemu-img commit -b PATH OVERLAY, where PATH is the disk in the VM's definition. Skip the merge if the VM has run without that overlay since, as after an earlier merge: it would damage the disk. This then allows relevo start.",
 			"crm_resource", "--resource", id, "--meta", "--delete-parameter",
 			OVERLAY_RECORD_NAME, NULL);
 	}
-	report_problem(finder, PROBLEM_DIVERTED, about_resource_on(service->name, nodes),
-		"cannot boot again until its overlay is merged: %s", overlay);
+	if (overlay_record_read(primitive, node >= 0))
+		report_problem(finder, PROBLEM_DIVERTED, about_resource_on(service->name, nodes),
+			"cannot boot again until its overlay is merged: %s", overlay);
+	else
+		report_problem(finder, PROBLEM_DEGRADED, about_resource_on(service->name, nodes),
+			"cannot fail over until its overlay is merged: %s", overlay);
 }
 
 void find_service_problems(struct finder *finder, const struct cluster_service *service)

@@ -8,6 +8,7 @@
 #include "cli/common.h"
 #include "cluster/activities/activity.h"
 #include "cluster/activities/conflicts.h"
+#include "cluster/data_records.h"
 #include "cluster/host_health/host_report.h"
 #include "cluster/session.h"
 #include "relocate/role_wait.h"
@@ -39,6 +40,11 @@ enum exit_code disk_rewrite_begin(struct disk_rewrite *ret, const char *resource
 	hang = host_report_hang(primitive, NULL);
 	if (hang)
 		return cli_error(0, HANG_HINT, "nothing was done to '%s': %s", resource, hang);
+	if (overlay_record_read(primitive, false))
+		return cli_error(0,
+			"merge the overlay or give it up first, as relevo status explains",
+			"nothing was done to '%s': it has an unmerged overlay, which would not fit the restored disks",
+			resource);
 	if (saved_memory_check_visible(primitive) != EXIT_OK)
 		return EXIT_REFUSED;
 	*ret = (struct disk_rewrite){ .resource = resource,

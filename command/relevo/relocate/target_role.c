@@ -300,10 +300,7 @@ static void list_cleaned(struct role_change *change, const xmlNode *status)
 	cluster_state_free(cluster);
 }
 
-/*
- * The agent would refuse a boot, though not the resumption of saved memory. A restore or a
- * rollback, which sets `spares_hosts`, would replace the base of the overlay.
- */
+/* The agent would refuse a boot, though not the resumption of saved memory. */
 static enum exit_code check_overlays(const struct role_change *change, bool runs)
 {
 	for (int i = 0; i < change->primitives.count; i++) {
@@ -314,7 +311,7 @@ static enum exit_code check_overlays(const struct role_change *change, bool runs
 
 		if (!overlay)
 			continue;
-		if (change->is_restart || change->spares_hosts ||
+		if (change->is_restart ||
 			(runs && !is_active && !*cib_parameter(primitive, "snapshot")))
 			return cli_error(0, "relevo status says how to merge it",
 				"'%s' cannot boot until its overlay is merged: %s", id, overlay);
