@@ -83,6 +83,7 @@ teardown() {
 	resource --meta --delete-parameter relevo-overlay
 	resource --delete-parameter save_config_on_stop
 	resource --delete-parameter snapshot
+	resource --set-parameter force_stop --parameter-value true
 	resource --cleanup
 	set_monitor true
 	rm -f "$STATE/disks/overlay"
@@ -147,6 +148,7 @@ teardown() {
 
 @test "saved memory is resumed with its overlay" {
 	set_role Stopped
+	resource --delete-parameter force_stop
 	resource --set-parameter snapshot --parameter-value /run/lab/disks
 	set_role Started
 	take_snapshot 7
