@@ -70,6 +70,17 @@ drill_is_refused() { # PATTERN
 	[[ $output != *overlay* ]] || fail "$output"
 }
 
+@test "a restart that would interrupt a VM with an unmerged overlay is refused" {
+	host a -
+	host b -
+	vm base 1 a
+	vm web 1 a 'relevo-overlay=1 new'
+	constraint "<rsc_order id='base-first' first='base' then='web'/>"
+	start_cluster
+	run -2 relevo restart base --limit=2s "${OPTIONS[@]}"
+	has "'web' cannot boot until its overlay is merged"
+}
+
 @test "a VM whose stop saves its definition may be moved despite an overlay" {
 	pair 'equal 0'
 	crm_resource --resource web --meta --set-parameter relevo-overlay --parameter-value '1 in /srv/overlay'

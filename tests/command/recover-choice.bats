@@ -41,6 +41,17 @@ keeps() { # RUN-ON KEPT DISCARDED
 @test "--keep=a on b discards b" { keeps b a b; }
 @test "--keep=b on b discards a" { keeps b b a; }
 
+@test "the base of an unmerged overlay is not discarded" {
+	add_drbd r0 split
+	add_vm web r0 b
+	write_cib
+	set_meta web relevo-overlay '1 new'
+	run -2 relevo recover web --keep=a --yes
+	output_has "'web' has an unmerged overlay"
+	left_nothing
+	run -0 relevo recover web --keep=b --print
+}
+
 @test "a VM's saved memory is outdated after its stop, and no other VM gets a record" {
 	add_drbd r0 split
 	add_vm web r0 b

@@ -131,6 +131,16 @@ const char *overlay_record_read(const xmlNode *primitive, bool is_active)
 	return strchr(value, ' ') ? strchr(value, ' ') + 1 : value;
 }
 
+enum exit_code overlay_record_allow_rewrite(const xmlNode *primitive)
+{
+	if (!overlay_record_read(primitive, false))
+		return EXIT_OK;
+	return cli_error(0,
+		"merge it as relevo status explains; to give it up, stop the VM and delete its meta attribute " OVERLAY_RECORD_NAME,
+		"'%s' has an unmerged overlay, which would not fit the new content of its disks",
+		xml_get(primitive, "id"));
+}
+
 bool record_is_in_future(long long time, long long now)
 {
 	return time > now + CLOCK_TOLERANCE;

@@ -58,6 +58,9 @@ struct snapshot_record snapshot_record_read(const xmlNode *resource);
  */
 const char *overlay_record_read(const xmlNode *primitive, bool is_active);
 
+/* Refuses to give other data to the disks of a VM that has such an overlay. */
+enum exit_code overlay_record_allow_rewrite(const xmlNode *primitive);
+
 /* True if a wrong clock has dated the record, so that its age is unknown. */
 bool record_is_in_future(long long time, long long now);
 

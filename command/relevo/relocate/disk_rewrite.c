@@ -40,12 +40,8 @@ enum exit_code disk_rewrite_begin(struct disk_rewrite *ret, const char *resource
 	hang = host_report_hang(primitive, NULL);
 	if (hang)
 		return cli_error(0, HANG_HINT, "nothing was done to '%s': %s", resource, hang);
-	if (overlay_record_read(primitive, false))
-		return cli_error(0,
-			"merge the overlay or give it up first, as relevo status explains",
-			"nothing was done to '%s': it has an unmerged overlay, which would not fit the restored disks",
-			resource);
-	if (saved_memory_check_visible(primitive) != EXIT_OK)
+	if (overlay_record_allow_rewrite(primitive) != EXIT_OK ||
+		saved_memory_check_visible(primitive) != EXIT_OK)
 		return EXIT_REFUSED;
 	*ret = (struct disk_rewrite){ .resource = resource,
 		.operation = operation_new(cib, "vm", resource, topic),
@@ -142,7 +138,13 @@ enum exit_code disk_rewrite_stop(struct disk_rewrite *rewrite)
 		return code;
 	note_stop(rewrite);
 	code = role_change_request(&change, false);
-	return code == EXIT_OK ? role_change_await(&change, false) : code;
+	if (code == EXIT_OK)
+		code = role_change_await(&change, false);
+	/* The stop may have been the first to see an overlay. */
+	if (code == EXIT_OK && overlay_record_allow_rewrite(cib_find_primitive(
+				       change.cib, rewrite->resource)) != EXIT_OK)
+		return EXIT_PROBLEM;
+	return code;
 }
 
 enum exit_code disk_rewrite_mark(struct disk_rewrite *rewrite, const struct words *disks)

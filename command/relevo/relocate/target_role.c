@@ -229,6 +229,30 @@ static const char *find_fencing_risk(const struct role_change *change)
 	return risk;
 }
 
+/* The agent would refuse a boot, though not the resumption of saved memory. */
+static enum exit_code check_overlays(
+	const struct role_change *change, const struct words *primitives, bool runs)
+{
+	for (int i = 0; i < primitives->count; i++) {
+		const char *id = primitives->word[i];
+		bool is_active = *status_active_node(scheduler_status(change->reply), id);
+		const xmlNode *primitive = cib_find_primitive(change->cib, id);
+		const char *overlay = overlay_record_read(primitive, is_active);
+
+		if (!overlay)
+			continue;
+		if (change->is_restart ||
+			(runs && !is_active && !*cib_parameter(primitive, "snapshot")))
+			return cli_error(0, "relevo status says how to merge it",
+				"'%s' cannot boot until its overlay is merged: %s", id, overlay);
+		if (!runs)
+			cli_print_line(stdout,
+				"Warning: '%s' cannot boot again until its overlay is merged: %s.",
+				id, overlay);
+	}
+	return EXIT_OK;
+}
+
 static enum exit_code check_prediction(struct role_change *change, bool runs)
 {
 	xmlNode *cib = draft_role(change, change->cib, name_role(runs)).cib;
@@ -252,6 +276,8 @@ static enum exit_code check_prediction(struct role_change *change, bool runs)
 		return cli_error(0,
 			"relevo status shows which services wait for room; stop them first",
 			"'%s' could not start again after its stop", change->name);
+	if (check_overlays(change, &others, false) != EXIT_OK)
+		return EXIT_REFUSED;
 	if (others.count)
 		cli_print_line(stdout, "This also interrupts: %s", words_join(&others, ", "));
 	risk = runs || change->spares_hosts ? NULL : find_fencing_risk(change);
@@ -300,35 +326,13 @@ static void list_cleaned(struct role_change *change, const xmlNode *status)
 	cluster_state_free(cluster);
 }
 
-/* The agent would refuse a boot, though not the resumption of saved memory. */
-static enum exit_code check_overlays(const struct role_change *change, bool runs)
-{
-	for (int i = 0; i < change->primitives.count; i++) {
-		const char *id = change->primitives.word[i];
-		bool is_active = *status_active_node(scheduler_status(change->reply), id);
-		const xmlNode *primitive = cib_find_primitive(change->cib, id);
-		const char *overlay = overlay_record_read(primitive, is_active);
-
-		if (!overlay)
-			continue;
-		if (change->is_restart ||
-			(runs && !is_active && !*cib_parameter(primitive, "snapshot")))
-			return cli_error(0, "relevo status says how to merge it",
-				"'%s' cannot boot until its overlay is merged: %s", id, overlay);
-		if (!runs)
-			cli_print_line(stdout,
-				"Warning: '%s' cannot boot again until its overlay is merged: %s.",
-				id, overlay);
-	}
-	return EXIT_OK;
-}
-
 enum exit_code role_change_check(struct role_change *change, bool runs)
 {
 	const xmlNode *status;
 	bool is_down;
 
-	if (role_change_check_managed(change) != EXIT_OK || check_overlays(change, runs) != EXIT_OK)
+	if (role_change_check_managed(change) != EXIT_OK ||
+		check_overlays(change, &change->primitives, runs) != EXIT_OK)
 		return EXIT_REFUSED;
 	status = scheduler_status(change->reply);
 	list_cleaned(change, status);

@@ -4,6 +4,7 @@
 
 #include "cli/common.h"
 #include "cluster/cluster_state.h"
+#include "cluster/data_records.h"
 #include "cluster/fitness.h"
 #include "cluster/host_lookup.h"
 #include "cluster/replica_state.h"
@@ -114,6 +115,31 @@ static enum exit_code check_earlier_choice(const struct recovery *recovery, cons
 	return EXIT_OK;
 }
 
+/* An overlay on the kept host keeps its base. */
+static enum exit_code check_overlays_of(
+	const struct recovery *recovery, const struct cluster_service *service)
+{
+	if (side_is_active(recovery->kept, service) &&
+		!side_is_active(recovery->discarded, service))
+		return EXIT_OK;
+	cib_each_part (part, service->resource)
+		if (overlay_record_allow_rewrite(part) != EXIT_OK)
+			return EXIT_REFUSED;
+	return EXIT_OK;
+}
+
+static enum exit_code check_bases(const struct recovery *recovery)
+{
+	const struct scope *scope = &recovery->scope;
+	enum exit_code code = EXIT_OK;
+
+	for (int i = 0; i < scope->users && code == EXIT_OK; i++)
+		code = check_overlays_of(recovery, scope->user[i]);
+	for (int i = 0; i < scope->dependents && code == EXIT_OK; i++)
+		code = check_overlays_of(recovery, scope->dependent[i]);
+	return code;
+}
+
 static void print_consequences(const struct recovery *recovery)
 {
 	const struct scope *scope = &recovery->scope;
@@ -145,7 +171,7 @@ static enum exit_code plan_discard(struct recovery *recovery, const char *keep)
 	if (choose_side(recovery, earlier, keep) != EXIT_OK ||
 		recovery_prove_kept(recovery) != EXIT_OK ||
 		check_earlier_choice(recovery, earlier) != EXIT_OK ||
-		check_other_users(recovery, earlier) != EXIT_OK)
+		check_other_users(recovery, earlier) != EXIT_OK || check_bases(recovery) != EXIT_OK)
 		return EXIT_REFUSED;
 	print_consequences(recovery);
 	recovery_plan_discard(recovery);
