@@ -529,7 +529,8 @@ static bool prepare_boot(struct domain *domain, const char *name, const struct d
 		log_line(LOG_WARNING,
 			"cannot check whether '%s' has an unmerged overlay: %s (the log of its previous host names such an overlay)",
 			resource, why);
-	else if (!domain_overlay_allows_boot(domain, records, name))
+	/* Only after a timeout can a monitor expect a better answer. */
+	if (r != -ETIMEDOUT && !domain_overlay_allows_boot(domain, r < 0 ? NULL : records, name))
 		return false;
 	if (r < 0 || guest.snapshot ||
 		agent_records_find(records, RUN_RECORD_NAME, value, sizeof(value)))
