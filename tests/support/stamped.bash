@@ -93,6 +93,15 @@ has_stamps() { # GUEST COUNT
 
 # The cluster
 
+resource() { # OPTION...: of crm_resource, for g1
+	lab run c crm_resource --resource g1 "$@"
+}
+
+set_role() { # ROLE: of g1
+	resource --meta --set-parameter target-role --parameter-value "$1"
+	lab wait-idle
+}
+
 failures() {
 	lab run c crm_mon -1 --output-as=xml | grep '<failure '
 }

@@ -32,15 +32,6 @@ write_guests() {
 	END
 }
 
-resource() { # OPTION...
-	lab run c crm_resource --resource g1 "$@"
-}
-
-set_role() { # ROLE
-	resource --meta --set-parameter target-role --parameter-value "$1"
-	lab wait-idle
-}
-
 set_monitor() { # true|false
 	lab run c cibadmin --modify --xml-text "<op id='g1-monitor-2s' enabled='$1'/>"
 	lab wait-idle

@@ -26,15 +26,6 @@ write_guests() {
 	END
 }
 
-resource() { # OPTION...
-	lab run c crm_resource --resource g1 "$@"
-}
-
-set_role() { # ROLE
-	resource --meta --set-parameter target-role --parameter-value "$1"
-	lab wait-idle
-}
-
 save_in() { # DIRECTORY
 	resource --set-parameter snapshot --parameter-value "$1"
 }
