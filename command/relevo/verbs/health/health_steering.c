@@ -114,7 +114,8 @@ static const char *check_wish(
 		if (wish->kind == WISH_MIGRATE && primitive && cib_kind(primitive) == KIND_GUEST &&
 			strcmp(effect->action, "migrate") != 0)
 			return "it cannot migrate live";
-		if (wish->kind == WISH_MIGRATE && overlay_record_read(primitive, false))
+		if ((wish->kind == WISH_MOVE || wish->kind == WISH_MIGRATE) &&
+			overlay_record_read(primitive, false))
 			return "it could not start again until its overlay is merged";
 		does_move = true;
 	}

@@ -119,8 +119,7 @@ static enum exit_code check_earlier_choice(const struct recovery *recovery, cons
 static enum exit_code check_overlays_of(
 	const struct recovery *recovery, const struct cluster_service *service)
 {
-	if (side_is_active(recovery->kept, service) &&
-		!side_is_active(recovery->discarded, service))
+	if (side_runs(recovery->kept, service) && !side_is_active(recovery->discarded, service))
 		return EXIT_OK;
 	cib_each_part (part, service->resource)
 		if (overlay_record_allow_rewrite(part) != EXIT_OK)
