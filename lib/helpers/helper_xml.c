@@ -7,8 +7,8 @@
  *   a fifth field is "disks" and those can be read, a tab, that word, a tab and their list follow.
  * - size: the number of its vCPUs, a blank, its memory in MiB.
  * - disks: the paths of its disks that are devices of the host, with tabs between.
- * - overlay or other-disks, and the path of the running guest's status: as the helper config
- * answers it.
+ * - overlay or other-disks, and the path of the running guest's status: the same answer as that of
+ *   the helper config.
  */
 #include <errno.h>
 #include <string.h>
