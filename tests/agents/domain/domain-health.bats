@@ -88,9 +88,12 @@ is_paused_by_error() {
 	"$DOMAIN" start
 	until_true 20 is_paused_by_error
 	monitor_is 190 "the storage of hda is full"
+	# A resumed guest runs for a moment, until its write fails again.
 	for _ in {1..10}; do
-		monitor_is 190
+		until_true 20 is_paused_by_error
+		monitor_is 190 "the storage of hda is full"
 	done
+	until_true 20 is_paused_by_error
 	rm "$mounted/filler"
 	until_true 10 "$DOMAIN" monitor
 }
