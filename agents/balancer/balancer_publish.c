@@ -17,6 +17,7 @@
 #include "balancer_process.h"
 #include "balancer_record.h"
 #include "base/deadline.h"
+#include "base/hash.h"
 #include "base/log.h"
 #include "base/parallel.h"
 #include "base/state.h"
@@ -64,15 +65,13 @@ static void take_sample(
 {
 	struct balancer_health health = { .servers_only = true };
 	struct deadline slice = deadline_slice(deadline, ANSWER_TIMEOUT);
-	unsigned long long sum = (unsigned long long)balancer->main.pid;
 
 	ret->value[0] = '\0';
 	if (*balancer->socket && balancer->program->get_health(balancer, &slice, &health) == 0)
 		backend_report_format(&health.report, ret->value);
 	ret->has_pending_checks = *ret->value && health.pending > 0;
-	for (const char *c = ret->value; *c; c++)
-		sum = (sum ^ (unsigned char)*c) * 0x100000001b3ULL; /* as FNV-1a */
-	snprintf(ret->checksum, sizeof(ret->checksum), "%llx", sum);
+	snprintf(ret->checksum, sizeof(ret->checksum), "%llx",
+		(unsigned long long)hash_text((uint64_t)balancer->main.pid, ret->value));
 }
 
 static bool is_published(const struct publisher *publisher, const struct sample *sample)

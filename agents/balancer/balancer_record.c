@@ -20,6 +20,7 @@
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/file.h"
+#include "base/hash.h"
 #include "base/process.h"
 #include "base/state.h"
 #include "base/value.h"
@@ -90,15 +91,13 @@ int balancer_record_save(const struct balancer *balancer, const char *problem, c
 
 void balancer_record_path(const char *name, const char *ending, char ret[PATH_MAX])
 {
-	unsigned long long sum = 0xcbf29ce484222325ULL; /* FNV-1a */
+	unsigned long long sum = hash_text(HASH_START, name);
 	size_t length = strlen(name), kept = length;
 	size_t used = strlen(STATE_DIR "/");
 
 	if (length > NAME_LENGTH_MAX)
 		kept = NAME_LENGTH_MAX - 17;
 	snprintf(ret, PATH_MAX, STATE_DIR "/%.*s", (int)kept, name);
-	for (const char *c = name; *c; c++)
-		sum = (sum ^ (unsigned char)*c) * 0x100000001b3ULL;
 	/* '/' as in state.h, and characters that end the path in HAProxy's option -S. */
 	for (char *c = ret + used; *c; c++)
 		if (*c == '/' || *c == ',' || *c == '@' || *c == '"' || (unsigned char)*c <= ' ')

@@ -11,6 +11,7 @@
 
 #include "agent.h"
 #include "base/cleanup.h"
+#include "base/hash.h"
 #include "base/log.h"
 #include "base/standard_streams.h"
 #include "base/state.h"
@@ -156,13 +157,10 @@ static enum ocf take_arguments(
 /* AGENT-INSTANCE; of a name too long for a file the start, and a sum of all of it (FNV-1a). */
 static void name_state(char *state, size_t size, const char *agent, const char *instance)
 {
-	unsigned long long sum = 0xcbf29ce484222325ULL;
-
 	if ((size_t)snprintf(state, size, "%s-%s", agent, instance) < size)
 		return;
-	for (const char *c = instance; *c; c++)
-		sum = (sum ^ (unsigned char)*c) * 0x100000001b3ULL;
-	snprintf(state + size - 18, 18, "-%016llx", sum);
+	snprintf(state + size - 18, 18, "-%016llx",
+		(unsigned long long)hash_text(HASH_START, instance));
 }
 
 static void fill_call(struct call *call, const struct ra_agent *agent,

@@ -8,6 +8,7 @@
 #include <inttypes.h>
 #include <stdint.h>
 
+#include "base/hash.h"
 #include "cli/common.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
@@ -37,8 +38,6 @@
 /* One cause, such as a backup job that has stopped, can affect one VM after the other. */
 #define SAME_KIND_SECONDS 3600
 
-#define FNV_OFFSET    UINT64_C(14695981039346656037)
-#define FNV_PRIME     UINT64_C(1099511628211)
 #define KIND_BITS     (KIND_WORDS * UINT64_C(64))
 #define BITS_PER_KIND 3
 
@@ -81,18 +80,11 @@ bool service_is_down(const struct cluster_state *cluster, const struct cluster_s
 }
 
 /* FNV-1a. The result is stored in notices, so it must not change. */
-static uint64_t hash_text(uint64_t hash, const char *text)
-{
-	for (; *text; text++)
-		hash = (hash ^ (unsigned char)*text) * FNV_PRIME;
-	return hash;
-}
-
 static void add_kind(
 	struct health *health, const struct cluster_state *cluster, const struct problem *problem)
 {
 	const char *node = cluster_node_number(cluster, problem->about) >= 0 ? problem->about : "";
-	uint64_t hash = hash_text(hash_text(FNV_OFFSET, node), problem->kind);
+	uint64_t hash = hash_text(hash_text(HASH_START, node), problem->kind);
 
 	for (int i = 0; i < BITS_PER_KIND; i++) {
 		hash /= KIND_BITS;
@@ -165,7 +157,7 @@ struct health health_read(const struct cluster_query *query)
 			continue;
 		health.services_down++;
 		health.down_names |= UINT64_C(1)
-				     << (hash_text(FNV_OFFSET, cluster->service[i].name) % 64);
+				     << (hash_text(HASH_START, cluster->service[i].name) % 64);
 	}
 	for (int i = 0; i < cluster->mirrors; i++) {
 		health.lacks_redundancy |= is_degraded(cluster, i);
