@@ -622,8 +622,8 @@ static void check_migration(struct param_fault *fault)
 		blame_parameter(fault, "migration_network_suffix", migration->suffix,
 			"cannot be in a node's name");
 	if (*migration->suffix && *migration->attribute)
-		blame_parameter(fault, "node_ip_attribute", migration->attribute,
-			"cannot be used with migration_network_suffix");
+		param_blame_conflict(fault, param_find(domain_params, "node_ip_attribute"),
+			migration->attribute, "migration_network_suffix");
 	r = domain_migrate_options_parse(migration->options, &options, &bad);
 	if (r < 0)
 		param_blame(fault, param_find(domain_params, "migrate_options"), migration->options,
@@ -726,8 +726,8 @@ void domain_settings_check(struct param_fault *fault)
 		blame_parameter(
 			fault, "cpus", guest.tuning.cpus, domain_pinning_fault(guest.tuning.cpus));
 	if (guest.snapshot && guest.force_stop)
-		blame_parameter(
-			fault, "snapshot", guest.snapshot, "cannot be used with force_stop");
+		param_blame_conflict(
+			fault, param_find(domain_params, "snapshot"), guest.snapshot, "force_stop");
 	if (domain_service_fault(&guest.service))
 		blame_parameter(
 			fault, "probe", guest.service.probe, domain_service_fault(&guest.service));

@@ -527,13 +527,13 @@ static void read_clone(void)
 static void check_clone(struct param_fault *fault)
 {
 	if (vip.lvs && vip.shared)
-		param_blame(fault, find_row("lvs_support"), NULL, "cannot be used with a clone");
+		param_blame_conflict(fault, find_row("lvs_support"), NULL, "a clone");
 	check_cluster_ip(fault);
 	if (!vip.unique_clone)
 		return;
 	if (vip.virtual_mac)
-		param_blame(fault, find_row("unique_clone_address"), NULL,
-			"cannot be used with virtual_mac: its instances would have one MAC");
+		param_blame_conflict(fault, find_row("unique_clone_address"), NULL,
+			"virtual_mac: its instances would have one MAC");
 	if (!vip.globally_unique)
 		param_blame(fault, find_row("unique_clone_address"), NULL,
 			"needs a clone with globally-unique=true");
@@ -556,7 +556,7 @@ static void check_family(struct param_fault *fault)
 		param_blame(fault, find_row("nic"), NULL,
 			"is missing: every link has a network of link-local addresses");
 	if (vip.lvs && strcmp(vip.nic, "lo") == 0)
-		param_blame(fault, find_row("lvs_support"), NULL, "cannot be used with nic=lo");
+		param_blame_conflict(fault, find_row("lvs_support"), NULL, "nic=lo");
 	if (vip.lvs && vip.ip.family == AF_INET6)
 		param_blame(fault, find_row("lvs_support"), NULL,
 			"is for IPv4 (for IPv6 there is lvs_ipv6_addrlabel)");

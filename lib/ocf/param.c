@@ -101,6 +101,15 @@ void param_blame(struct param_fault *fault, const struct param *row, const char 
 		snprintf(fault->text, sizeof(fault->text), "parameter '%s' %s", name, why);
 }
 
+void param_blame_conflict(
+	struct param_fault *fault, const struct param *row, const char *value, const char *other)
+{
+	if (fault->code)
+		return;
+	param_blame(fault, row, value, "cannot be used with %s", other);
+	snprintf(fault->hint, sizeof(fault->hint), "use only one of them");
+}
+
 static int parse_choice(const struct param *row, const char *value)
 {
 	for (int i = 0; row->choices[i]; i++) {

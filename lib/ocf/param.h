@@ -69,6 +69,10 @@ void param_load_from(const struct param *params, param_source *source, const voi
 void param_blame(struct param_fault *fault, const struct param *row, const char *value,
 	const char *format, ...) __attribute__((format(printf, 4, 5)));
 
+/* The same for a valid value that cannot be used with `other`. */
+void param_blame_conflict(
+	struct param_fault *fault, const struct param *row, const char *value, const char *other);
+
 /* The row after this one (at the end one without a name), or called so, or by an alias: or NULL. */
 const struct param *param_next(const struct param *row);
 const struct param *param_find(const struct param *params, const char *name);

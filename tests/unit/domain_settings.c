@@ -103,6 +103,8 @@ static void refused(void)
 	ok(strstr(LOAD("config=/x", "node_ip_attribute=a", "migration_network_suffix=-m").text,
 		   "'node_ip_attribute' is 'a', which cannot be used with") != NULL,
 		"an address has no suffix");
+	same_text(LOAD("config=/x", "snapshot=/s", "force_stop=1").hint, "use only one of them",
+		"the remedy for two parameters that exclude each other");
 	same(LOAD("name=", "uuid=4dea22b3-1d52-d8f3-2516-782e98ab3fa0").code, 0,
 		"a guest by its UUID, and no name");
 	same_text(LOAD("name=").text, "parameter 'config' is missing, and so are name and uuid",
