@@ -1,22 +1,35 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* domain_overlay: a VM without a backing chain and without the record costs one read of a file. */
+/*
+ * domain_overlay: a VM without a backing chain and without the record costs one read of a file,
+ * while its disks stay the same.
+ */
 #include "domain_overlay.h"
 
 #include <errno.h>
 #include <stdio.h>
+#include <string.h>
 #include <syslog.h>
 
 #include "base/log.h"
 #include "cib/agent_record.h"
 #include "domain_helper.h"
 #include "domain_settings.h"
+#include "guest/guest_status.h"
 
 #define STATE_KEY    "overlay-record"
+#define KEY_ACCEPTED "overlay-accepted"
+#define KEY_SOURCES  "overlay-sources"
 #define OVERLAY_PART 8 /* a step may take an eighth of the time that is left */
 #define RECORD_MAX   4096
 
 /* What this node knows of the record. It knows nothing after a migration or a probe. */
 enum record { RECORD_UNKNOWN, RECORD_PRESENT, RECORD_ABSENT, RECORD_FAILED };
+
+/* The last comparison of the running guest's disks with its definition. */
+struct comparison {
+	char accepted[ACCEPTED_DISKS_MAX]; /* as for domain_overlay_find() */
+	long long sources; /* as domain_status_has_overlay() gave them; 0 if a disk was diverted */
+};
 
 static void note_record(const char *name, enum record record)
 {
@@ -63,31 +76,84 @@ static enum record recall_record(const struct call *call, const char *resource)
 	return record;
 }
 
-/*
- * 1 and a sentence, 0, or -errno. Once an overlay `is_recorded`, only a return to the disks of the
- * definition counts as its end: virsh blockpull removes the backing chain, but keeps the overlay.
- */
-static int find_overlay(
-	struct domain *domain, const struct call *call, bool is_recorded, struct answer *ret)
+/* A recorded overlay may have lost its chain by virsh blockpull, so it is not accepted unseen. */
+static void recall_comparison(const char *name, bool is_recorded, struct comparison *ret)
+{
+	struct state state;
+
+	state_load(&state, name);
+	if (!state_get(&state, KEY_ACCEPTED, ret->accepted, sizeof(ret->accepted)))
+		strcpy(ret->accepted, is_recorded ? ACCEPTED_DISKS_NONE : "");
+	ret->sources = state_get_number(&state, KEY_SOURCES);
+}
+
+static void note_comparison(const char *name, const struct comparison *comparison)
+{
+	struct state state;
+
+	if (state_load(&state, name) == 0 &&
+		state_set(&state, KEY_ACCEPTED, comparison->accepted) == 0 &&
+		state_set_number(&state, KEY_SOURCES, comparison->sources) == 0)
+		state_save_changes(&state);
+}
+
+/* 1 and the helper's answer, 0 if a comparison cannot find anything new, or -errno. */
+static int ask_for_comparison(struct domain *domain, const struct call *call, bool is_recorded,
+	struct comparison *last, struct answer *ret)
 {
 	const struct deadline part = deadline_part(&call->deadline, OVERLAY_PART);
-	const char *verb = is_recorded ? "other-disks" : "overlay";
+	const long long sources = last->sources;
 	char status[PATH_MAX];
-	const char *const fields[] = { guest.claim.config, verb, status, NULL };
+	const char *const by_status[] = { guest.claim.config, "overlay", status, last->accepted,
+		NULL };
+	const char *const by_libvirt[] = { "overlay", domain->uri, domain->uuid, domain->name,
+		guest.claim.config, last->accepted, NULL };
 	int r;
 
 	if (call->check_level >= 10 || (is_recorded && !domain->process.pid)) {
-		r = domain_ask_helper(domain, "config", verb, guest.claim.config, &part, ret);
+		r = domain_run_helper(domain, "config", by_libvirt, &part, ret);
 	} else {
-		r = domain->process.pid ? domain_status_has_overlay(domain->name, status)
-					: -EREMOTE;
-		if (r < 0 || (r == 0 && !is_recorded))
+		r = domain->process.pid
+			    ? domain_status_has_overlay(domain->name, status, &last->sources)
+			    : -EREMOTE;
+		if (r < 0)
 			return r;
-		r = domain_run_helper(domain, "xml", fields, &part, ret);
+		if (r == 0 && !is_recorded &&
+			(*last->accepted ? last->sources == sources : !call->recurring))
+			return 0;
+		r = domain_run_helper(domain, "xml", by_status, &part, ret);
 	}
-	if (r != 0)
+	if (r < 0)
 		log_trace("cannot check the overlays of '%s': %s", domain->name, domain->why);
-	return r != 0 ? -EIO : *ret->text != '\0';
+	return r < 0 ? r : 1;
+}
+
+/*
+ * 1 and a sentence, 0, or -errno. With `is_noted`, the next comparison is based on this
+ * one.
+ */
+static int find_overlay(struct domain *domain, const struct call *call, bool is_recorded,
+	bool is_noted, struct answer *ret)
+{
+	struct comparison comparison;
+	const char *tab;
+	int r;
+
+	recall_comparison(call->state, is_recorded, &comparison);
+	r = ask_for_comparison(domain, call, is_recorded, &comparison, ret);
+	if (r != 1)
+		return r;
+	tab = strchr(ret->text, '\t');
+	if (!tab) /* libvirt does not know the guest */
+		return -ENOENT;
+	snprintf(comparison.accepted, sizeof(comparison.accepted), "%.*s", (int)(tab - ret->text),
+		ret->text);
+	memmove(ret->text, tab + 1, strlen(tab));
+	if (*ret->text)
+		comparison.sources = 0;
+	if (is_noted)
+		note_comparison(call->state, &comparison);
+	return *ret->text != '\0';
 }
 
 /* `sentence` is NULL if there is no overlay. Writing each time repairs a CIB that was replaced. */
@@ -130,7 +196,9 @@ bool domain_overlay_check(struct domain *domain, const struct call *call, bool r
 		return false;
 	record = resource ? recall_record(call, resource) : RECORD_UNKNOWN;
 	is_recorded = record == RECORD_PRESENT || record == RECORD_FAILED;
-	r = find_overlay(domain, call, is_recorded, &answer);
+	/* A call that does not know the record could accept the recorded overlay. */
+	r = find_overlay(domain, call, is_recorded,
+		call->recurring && (!resource || record != RECORD_UNKNOWN), &answer);
 	if (resource && (r == 1 || (r == 0 && is_recorded)))
 		update_record(call, resource, record, r == 1 ? answer.text : NULL);
 	if (r == 1)

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * After an external snapshot a VM writes to an overlay that its definition does not name, so a
- * start from the definition would lose those writes. While that lasts, monitor and stop keep a
- * record in the CIB (agent_record.h), and no node boots a VM that has the record.
+ * start from the definition would lose those writes. The same holds for any other file to which a
+ * block job has moved a disk, so that counts as an overlay, too. While that lasts, monitor and stop
+ * keep a record in the CIB (agent_record.h), and no node boots a VM that has the record.
  */
 #ifndef RELEVO_DOMAIN_OVERLAY_H
 #define RELEVO_DOMAIN_OVERLAY_H

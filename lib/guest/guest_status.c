@@ -15,6 +15,7 @@
 
 #include "base/cleanup.h"
 #include "base/file.h"
+#include "base/hash.h"
 #include "base/process.h"
 #include "guest_status.h"
 
@@ -235,9 +236,11 @@ int domain_status_monitor(const char *folder, const char *name, char *ret, size_
 	return snprintf(ret, size, "%.*s", (int)(end - path), path) < (int)size ? 0 : -ENAMETOOLONG;
 }
 
-int domain_status_has_overlay(const char *name, char ret_path[PATH_MAX])
+int domain_status_has_overlay(const char *name, char ret_path[PATH_MAX], long long *ret_sources)
 {
 	auto_free char *text = NULL;
+	uint64_t hash = HASH_START;
+	bool has_overlay;
 	size_t size;
 
 	snprintf(ret_path, PATH_MAX, DOMAIN_STATUS_DIR "/%s.xml", name);
@@ -245,7 +248,12 @@ int domain_status_has_overlay(const char *name, char ret_path[PATH_MAX])
 	if (!text)
 		return -errno;
 	/* The element that ends a chain has no attribute. */
-	return strstr(text, "<backingStore type=") != NULL;
+	has_overlay = strstr(text, "<backingStore type=") != NULL;
+	/* libvirt writes each element on a line of its own. */
+	for (char *rest = text; rest && (rest = strstr(rest, "<source "));)
+		hash = hash_text(hash, strsep(&rest, "\n"));
+	*ret_sources = (long long)(hash >> 1) | 1;
+	return has_overlay;
 }
 
 pid_t domain_status_pid(const char *name)

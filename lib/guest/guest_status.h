@@ -38,11 +38,15 @@ int domain_status_load(const char *folder, const char *name, struct domain_statu
  */
 int domain_status_monitor(const char *folder, const char *name, char *ret, size_t size);
 
+/* The list of accepted disks (virt_xml.h) has a short hash for each of up to 128 disks. */
+#define ACCEPTED_DISKS_MAX  (2 + 128 * 9)
+#define ACCEPTED_DISKS_NONE ","
+
 /*
  * 1 if a disk of this guest of qemu is an overlay, 0 if not, or -errno. `ret_path` is its status
- * file.
+ * file, and `ret_sources` is a positive number that changes with the path of any disk.
  */
-int domain_status_has_overlay(const char *name, char ret_path[PATH_MAX]);
+int domain_status_has_overlay(const char *name, char ret_path[PATH_MAX], long long *ret_sources);
 
 /* The pid in libvirt's file NAME.pid for a guest of qemu, or -errno: -ENOENT, -EBADMSG ... */
 pid_t domain_status_pid(const char *name);

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
  * config: writes a running guest's XML back to its file (keep: "kept", or "same" if nothing has
- * changed), tells whether that is missing after a snapshot (overlay: nothing, or what; other-disks
- * also counts a replaced disk), and starts the storage pools and networks that a guest needs
- * (resources, or without a file resources-of-defined: "started"). The request (virt_helper.h) has
- * the path of the file, and the resource for the guest's tag.
+ * changed), compares its disks with those of the file (overlay: domain_overlay_answer()), and
+ * starts the storage pools and networks that a guest needs (resources, or without a file
+ * resources-of-defined: "started"). The request (virt_helper.h) has the path of the file, and then
+ * the resource for the guest's tag, or for overlay the accepted disks.
  *
  * So that keep does not undo what somebody has changed in the file since, the guest carries the
  * file's digest in its metadata, to which mark sets it after a start ("marked").
@@ -147,23 +147,13 @@ static int do_keep(virDomainPtr domain, const struct virt_request *request)
 	return r < 0 ? helper_answer(EINVAL, "%s", why) : helper_answer(0, r ? "kept" : "same");
 }
 
-static int compare_disks(virDomainPtr domain, const struct virt_request *request, bool any_other)
+static int do_overlay(virDomainPtr domain, const struct virt_request *request)
 {
 	size_t size;
 	auto_free char *file = file_text(request->argument, DOMAIN_XML_MAX, &size);
 	auto_free char *running = virDomainGetXMLDesc(domain, 0);
 
-	return domain_overlay_answer(running, file, any_other);
-}
-
-static int do_overlay(virDomainPtr domain, const struct virt_request *request)
-{
-	return compare_disks(domain, request, false);
-}
-
-static int do_other_disks(virDomainPtr domain, const struct virt_request *request)
-{
-	return compare_disks(domain, request, true);
+	return domain_overlay_answer(running, file, request->rest[0]);
 }
 
 /* Also true if it runs already: then libvirt calls the start an invalid operation. */
@@ -235,7 +225,6 @@ int main(void)
 	static const struct virt_verb verbs[] = {
 		{ "keep", .run = do_keep },
 		{ "mark", .run = do_mark },
-		{ "other-disks", .run = do_other_disks },
 		{ "overlay", .run = do_overlay },
 		{ "resources", .connected = do_resources },
 		{ "resources-of-defined", .run = do_resources_of_defined },

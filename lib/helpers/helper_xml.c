@@ -7,8 +7,8 @@
  *   a fifth field is "disks" and those can be read, a tab, that word, a tab and their list follow.
  * - size: the number of its vCPUs, a blank, its memory in MiB.
  * - disks: the paths of its disks that are devices of the host, with tabs between.
- * - overlay or other-disks, and the path of the running guest's status: the same answer as that of
- *   the helper config.
+ * - overlay, the path of the running guest's status, and its accepted disks: the answer of
+ *   domain_overlay_answer().
  */
 #include <errno.h>
 #include <string.h>
@@ -55,13 +55,14 @@ static int answer_disks(const char *text, size_t size)
 	return helper_answer(0, "%s", paths);
 }
 
-static int answer_overlay(const char *text, size_t size, const char *status_path, bool any_other)
+static int answer_overlay(
+	const char *text, size_t size, const char *status_path, const char *accepted)
 {
 	size_t unused;
 	auto_free char *status = file_text(status_path, DOMAIN_STATUS_WHOLE_MAX, &unused);
 	auto_free char *file = strndup(text, size);
 
-	return domain_overlay_answer(status, file, any_other);
+	return domain_overlay_answer(status, file, accepted);
 }
 
 static int answer_identity(const char *text, size_t size, const char *const fields[])
@@ -96,8 +97,6 @@ int main(void)
 	if (strcmp(fields[1], "disks") == 0)
 		return answer_disks(text, (size_t)size);
 	if (strcmp(fields[1], "overlay") == 0)
-		return answer_overlay(text, (size_t)size, fields[2], false);
-	if (strcmp(fields[1], "other-disks") == 0)
-		return answer_overlay(text, (size_t)size, fields[2], true);
+		return answer_overlay(text, (size_t)size, fields[2], fields[3]);
 	return answer_identity(text, (size_t)size, fields);
 }

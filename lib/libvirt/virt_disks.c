@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/*
- * virt_disks: the disks in a guest's XML: which are devices of the host, to which it does not write
- * any more, and which a backup takes.
- */
+/* virt_disks: which disks in a guest's XML are devices of the host, and which a backup takes. */
 #include <ctype.h>
 #include <errno.h>
 #include <limits.h>
@@ -11,7 +8,6 @@
 #include <string.h>
 
 #include "base/cleanup.h"
-#include "base/helper.h"
 #include "base/value.h"
 #include "base/xml.h"
 #include "guest/xl_config.h"
@@ -158,103 +154,6 @@ int domain_disks_copied(const char *xml, const char *names, char *paths, size_t 
 	paths[0] = '\0';
 	r = read_xml(xml, strlen(xml), names, &list);
 	return r < 0 ? r : list.full ? -E2BIG : 0;
-}
-
-/* The path of a disk, or of a layer below one; "" if it is no file and no device. */
-static const char *find_path(const xmlNode *layer)
-{
-	const xmlNode *source = xml_child(layer, "source");
-	const char *file = xml_get(source, "file");
-
-	return *file ? file : xml_get(source, "dev");
-}
-
-static const xmlNode *first_disk(const xmlDoc *document)
-{
-	const xmlNode *root = xmlDocGetRootElement(document);
-	const xmlNode *in_status = xml_child(root, "domain");
-
-	return xml_child(xml_child(in_status ? in_status : root, "devices"), "disk");
-}
-
-static const char *find_target(const xmlNode *disk)
-{
-	return xml_get(xml_child(disk, "target"), "dev");
-}
-
-static const xmlNode *find_disk(const xmlDoc *document, const char *target)
-{
-	const xmlNode *disk = first_disk(document);
-
-	while (disk && strcmp(find_target(disk), target) != 0)
-		disk = xml_next(disk, "disk");
-	return disk;
-}
-
-static bool lies_below(const xmlNode *disk, const char *path)
-{
-	for (const xmlNode *layer = xml_child(disk, "backingStore"); layer;
-		layer = xml_child(layer, "backingStore"))
-		if (strcmp(find_path(layer), path) == 0)
-			return true;
-	return false;
-}
-
-/* The writes to a transient disk go to an overlay, and are meant to be lost. */
-static bool is_diverted(const xmlNode *now, const char *path, bool any_other)
-{
-	if (!*path || !now || xml_child(now, "transient"))
-		return false;
-	return lies_below(now, path) ||
-	       (any_other && !xml_child(now, "readonly") && strcmp(find_path(now), path) != 0);
-}
-
-static bool compare(const xmlDoc *running, const xmlDoc *file, bool any_other, int skip,
-	struct domain_overlay *ret)
-{
-	for (const xmlNode *disk = first_disk(file); disk; disk = xml_next(disk, "disk")) {
-		const char *path = find_path(disk), *target = find_target(disk);
-		const xmlNode *now = find_disk(running, target);
-
-		if (!is_diverted(now, path, any_other) || skip-- > 0)
-			continue;
-		snprintf(ret->target, sizeof(ret->target), "%s", target);
-		snprintf(ret->disk, sizeof(ret->disk), "%s", path);
-		snprintf(ret->overlay, sizeof(ret->overlay), "%s", find_path(now));
-		return true;
-	}
-	return false;
-}
-
-int domain_overlay_find(
-	const char *running, const char *file, bool any_other, int skip, struct domain_overlay *ret)
-{
-	xmlDoc *now = xml_read(running, strlen(running)), *then = xml_read(file, strlen(file));
-	int found = now && then ? compare(now, then, any_other, skip, ret) : -EBADMSG;
-
-	xmlFreeDoc(now);
-	xmlFreeDoc(then);
-	return found;
-}
-
-int domain_overlay_answer(const char *running, const char *file, bool any_other)
-{
-	char sentence[HELPER_ANSWER_MAX / 2] = "";
-	struct domain_overlay found;
-	int r = -EBADMSG;
-
-	for (int i = 0; running && file &&
-			(r = domain_overlay_find(running, file, any_other, i, &found)) == 1;
-		i++) {
-		size_t used = strlen(sentence);
-
-		snprintf(sentence + used, sizeof(sentence) - used,
-			"%s '%s' is in '%.1000s', and no longer in '%.1000s'",
-			i ? ";" : "since a snapshot", found.target, found.overlay, found.disk);
-	}
-	if (r < 0)
-		return helper_answer(-r, "cannot read the guest's definition or its state");
-	return helper_answer(0, "%s", sentence);
 }
 
 static bool add_name(char *list, size_t size, const char *name)

@@ -10,6 +10,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "guest/guest_status.h"
+
 #define DOMAIN_XML_MAX (1024 * 1024)
 
 struct domain_xml {
@@ -67,25 +69,26 @@ int domain_disks_parse(const char *text, size_t size, char *paths, size_t room);
 int domain_disks_copied(const char *xml, const char *names, char *paths, size_t room);
 
 /*
- * A disk to which a guest does not write any more: since an external snapshot it writes to a new
- * file, the overlay, and the next start takes the disk that the guest's own file names.
+ * A disk of a running guest is diverted if the next start would open another one in its place, as
+ * after an external snapshot, a block copy, or the merge of an overlay that the definition names.
  */
 struct domain_overlay {
-	char target[32]; /* the disk's name in the guest: vda */
-	char disk[PATH_MAX], overlay[PATH_MAX];
+	char accepted[ACCEPTED_DISKS_MAX]; /* the other disks, for the next comparison */
+	char sentence[8192];               /* names each diverted disk */
 };
 
 /*
- * 1 if a disk in the XML of the running guest has, somewhere below it, the one that its file
- * describes under that name; the first `skip` such disks are passed over. A disk that was only
- * replaced counts with `any_other`. `running` may also be the guest's status (guest_status.h).
- * Otherwise 0, or -EBADMSG if a text is not XML.
+ * Compares the XML or the status (guest_status.h) of a running guest with its definition. A disk is
+ * diverted if the defined one lies below it, or if it is another than the defined one and is not
+ * among the `accepted` disks of the last comparison. So an edit of the definition for the next
+ * start diverts nothing. Without an earlier comparison, `accepted` is "", which accepts all. 1 if a
+ * disk is diverted, 0, or -EBADMSG if a text is not XML.
  */
-int domain_overlay_find(const char *running, const char *file, bool any_other, int skip,
-	struct domain_overlay *ret);
+int domain_overlay_find(
+	const char *running, const char *file, const char *accepted, struct domain_overlay *ret);
 
-/* A helper's answer (helper.h) to that question: a sentence or "". A text may be NULL. */
-int domain_overlay_answer(const char *running, const char *file, bool any_other);
+/* A helper's answer (helper.h): the accepted disks, a tab and the sentence. A text may be NULL. */
+int domain_overlay_answer(const char *running, const char *file, const char *accepted);
 
 /*
  * Which disks of a domain a backup takes, and the XML by which libvirt lets others read them while

@@ -116,7 +116,7 @@ static void find_overlay(
 	if (node >= 0) {
 		nodes = node_set_of(node);
 		set_advice(finder,
-			"On its host, merge each such disk with virsh blockcommit VM DISK --active --pivot --delete --base PATH, where PATH is the disk in the VM's definition. Then run virsh snapshot-delete VM SNAPSHOT --metadata. If this report stays after that, delete the meta attribute " OVERLAY_RECORD_NAME
+			"On its host, merge each such disk with virsh blockcommit VM DISK --active --pivot --delete --base PATH, where PATH is the disk in the VM's definition. Then run virsh snapshot-delete VM SNAPSHOT --metadata. If the disk is not an overlay of PATH, as after virsh blockcopy, name it in the definition on all hosts instead. If this report stays although the VM uses the disks of its definition, delete the meta attribute " OVERLAY_RECORD_NAME
 			".",
 			NULL);
 	} else if (*cib_parameter(primitive, "snapshot")) {

@@ -195,7 +195,7 @@ use_qcow2() {
 	for level in 0 10; do
 		OCF_CHECK_LEVEL=$level run --separate-stderr -190 on a "$DOMAIN" monitor
 		reason_has "its next start would lack what it has written, since 20"
-		reason_has "since a snapshot 'hda' is in '$disk.one', and no longer in '$disk'"
+		reason_has "'hda' is in '$disk.one', and no longer in '$disk'"
 	done
 	OCF_CHECK_LEVEL=10 OCF_RESKEY_save_config_on_stop=1 run -0 on a "$DOMAIN" monitor
 	MONITOR=190 stays "cannot migrate domain with 1 snapshots"
@@ -216,6 +216,26 @@ use_qcow2() {
 	run -0 on a "$DOMAIN" start
 	[ "$(first_disk a)" = "$disk.two" ]
 	run -0 on a "$DOMAIN" monitor # the definition names this overlay
+}
+
+@test "the monitor reports a disk that a block job has moved, but not an edited definition" {
+	export META_interval=10000
+	guest_with $IDLE
+	use_qcow2
+	run -0 on a "$DOMAIN" start
+	run -0 on a "$DOMAIN" monitor
+	sed -i "s|'$disk'|'$disk.next'|" "$OCF_RESKEY_config"
+	OCF_CHECK_LEVEL=10 run -0 on a "$DOMAIN" monitor
+	virsh -c $A blockcopy guest hda "$disk.copy" --pivot --transient-job
+	for level in 0 10 0; do
+		OCF_CHECK_LEVEL=$level run --separate-stderr -190 on a "$DOMAIN" monitor
+		reason_has "'hda' is in '$disk.copy', and no longer in '$disk.next'"
+	done
+	virsh -c $A snapshot-create-as guest --disk-only --no-metadata --diskspec "hda,file=$disk.next"
+	run -0 on a "$DOMAIN" monitor
+	virsh -c $A blockcommit guest hda --active --pivot
+	run --separate-stderr -190 on a "$DOMAIN" monitor
+	reason_has "'hda' is in '$disk.copy', and no longer in '$disk.next'"
 }
 
 # To those that this machine has; teardown removes them again.
