@@ -70,6 +70,9 @@ static void test_moved(void)
 	accepted[0] = '\0';
 	same(compare_next(base, base), 0, "the disk of the definition");
 	same(compare_next(base, copy), 0, "a definition that was edited for the next start");
+	same(compare_next(GUEST(DISK("/srv/two", "vda", LAYER("/srv/a", ""))), copy), 1,
+		"... and a snapshot");
+	same(compare_next(base, copy), 0, "... and its merge");
 	same(compare_next(copy, base), 1, "a block copy");
 	same(compare_next(copy, base), 1, "... stays diverted");
 	same(compare_next(copy, copy), 0, "... until the definition names it");
@@ -123,7 +126,9 @@ int main(void)
 	none(file, "no snapshot");
 	none(GUEST(DISK("/srv/a", "vda", LAYER("/srv/template", ""))), "a disk on a template");
 	none(GUEST(DISK("/srv/b", "vda", LAYER("/srv/template", ""))), "another disk in its place");
-	none(GUEST(DISK("/srv/new", "vdc", LAYER("/srv/a", ""))), "a disk that was added");
+	none(GUEST(DISK("/srv/new", "vdc", LAYER("/srv/template", ""))), "a disk that was added");
+	one(GUEST(DISK("/srv/new", "vdc", LAYER("/srv/a", ""))), "vdc", "/srv/a",
+		"an overlay whose target the definition renames");
 	none(GUEST(DISK("/srv/new", "vda", LAYER("/srv/a", "") "<transient/>")),
 		"a transient disk");
 	none(GUEST(""), "no disks");

@@ -116,7 +116,7 @@ static void find_overlay(
 	if (node >= 0) {
 		nodes = node_set_of(node);
 		set_advice(finder,
-			"On its host, merge each such disk with virsh blockcommit VM DISK --active --pivot --delete --base PATH, where PATH is the disk in the VM's definition. Then run virsh snapshot-delete VM SNAPSHOT --metadata. If the disk is not an overlay of PATH, as after virsh blockcopy, name it in the definition on all hosts instead. If this report stays although the VM uses the disks of its definition, delete the meta attribute " OVERLAY_RECORD_NAME
+			"On its host, merge each such disk with virsh blockcommit VM DISK --active --pivot --delete --base PATH, where PATH is the disk in the VM's definition. Then run virsh snapshot-delete VM SNAPSHOT --metadata. If the report says to correct the definition, name the VM's current disk in it on all hosts instead. If this report stays although the VM uses the disks of its definition, delete the meta attribute " OVERLAY_RECORD_NAME
 			".",
 			NULL);
 	} else if (*cib_parameter(primitive, "snapshot")) {
@@ -125,7 +125,7 @@ static void find_overlay(
 			"relevo", "start", service->name, NULL);
 	} else {
 		set_advice(finder,
-			"Run relevo stop first, so that the cluster leaves the disks alone. Merge each overlay with qemu-img commit -b PATH OVERLAY, where PATH is the disk in the VM's definition. Skip the merge if the VM has run without that overlay since, as after an earlier merge: it would damage the disk. This then allows relevo start.",
+			"Run relevo stop first, so that the cluster leaves the disks alone. If the report says to correct the definition, name the VM's current disk in it on all hosts. Merge each other disk with qemu-img commit -b PATH OVERLAY, where PATH is the disk in the VM's definition. Skip the merge if the VM has run without that overlay since, as after an earlier merge: it would damage the disk. This then allows relevo start.",
 			"crm_resource", "--resource", id, "--meta", "--delete-parameter",
 			OVERLAY_RECORD_NAME, NULL);
 	}

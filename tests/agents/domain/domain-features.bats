@@ -235,7 +235,7 @@ use_qcow2() {
 	run -0 on a "$DOMAIN" monitor
 	virsh -c $A blockcommit guest hda --active --pivot
 	run --separate-stderr -190 on a "$DOMAIN" monitor
-	reason_has "'hda' is in '$disk.copy', and no longer in '$disk.next'"
+	reason_has "'hda' is in '$disk.copy', and no longer in '$disk.next' (which is not its base: correct the definition"
 }
 
 # To those that this machine has; teardown removes them again.

@@ -79,7 +79,6 @@ bool service_is_down(const struct cluster_state *cluster, const struct cluster_s
 		       service_is_suspended(cluster, service));
 }
 
-/* FNV-1a. The result is stored in notices, so it must not change. */
 static void add_kind(
 	struct health *health, const struct cluster_state *cluster, const struct problem *problem)
 {
