@@ -45,8 +45,8 @@ bool domain_overlay_allows_boot(struct domain *domain, const char *records, cons
 
 	if (agent_records_find(records, OVERLAY_RECORD_NAME, value, sizeof(value))) {
 		domain_fail(domain, 0,
-			"it would lack its last writes (merge the overlay that the meta attribute " OVERLAY_RECORD_NAME
-			" names)");
+			"it would lack its last writes (relevo status explains the meta attribute " OVERLAY_RECORD_NAME
+			")");
 		return false;
 	}
 	note_record(name, RECORD_ABSENT);
@@ -171,11 +171,12 @@ static void update_record(
 		log_line(LOG_WARNING,
 			"cannot %s the meta attribute " OVERLAY_RECORD_NAME " of '%s': %s (%s)",
 			sentence ? "set" : "delete", resource, why,
-			sentence ? "merge the guest's overlay before its next start"
+			sentence ? "see External snapshots in the manual before its next start"
 				 : "delete it if it prevents a start");
 	else if (after == RECORD_PRESENT && before != RECORD_PRESENT)
-		log_line(LOG_WARNING, "'%s' cannot boot again until its overlay is merged: %s",
-			resource, sentence);
+		log_line(LOG_WARNING,
+			"'%s' cannot boot again until its disks match its definition: %s", resource,
+			sentence);
 	else if (after == RECORD_ABSENT)
 		log_line(LOG_NOTICE,
 			"'%s' uses the disks of its definition, so " OVERLAY_RECORD_NAME

@@ -32,7 +32,7 @@ struct domain_verdict domain_verdict(
 			"shut it down from inside the guest" },
 		[DOMAIN_DIVERTED] = { OCF_DEGRADED,
 			"runs, but its next start would lack what it has written",
-			"virsh blockcommit --active --pivot --base" },
+			"see External snapshots in the manual" },
 		[DOMAIN_MIRRORS_DUE] = { OCF_DEGRADED,
 			"has not applied its new list of DRBD resources", NULL },
 		[DOMAIN_UNREPLICATED] = { OCF_DEGRADED,

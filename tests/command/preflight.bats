@@ -46,7 +46,7 @@ drill_is_refused() { # PATTERN
 }
 
 @test "a VM with an unmerged overlay is not moved, restarted or started, and a stop warns" {
-	local words='until its overlay is merged: in /srv/overlay'
+	local words='until its disks match its definition: in /srv/overlay'
 	pair 'equal 0'
 	crm_resource --resource web --meta --set-parameter relevo-overlay --parameter-value '1 in /srv/overlay'
 	cp cib.xml before.xml
@@ -78,7 +78,7 @@ drill_is_refused() { # PATTERN
 	constraint "<rsc_order id='base-first' first='base' then='web'/>"
 	start_cluster
 	run -2 relevo restart base --limit=2s "${OPTIONS[@]}"
-	has "'web' cannot boot until its overlay is merged"
+	has "'web' cannot boot until its disks match its definition"
 }
 
 @test "a VM whose stop saves its definition may be moved despite an overlay" {
@@ -87,7 +87,7 @@ drill_is_refused() { # PATTERN
 	crm_resource --resource web --set-parameter save_config_on_stop --parameter-value true
 	settle
 	run -1 status
-	has 'web.*cannot fail over until its overlay is merged'
+	has 'web.*cannot fail over until its disks match its definition'
 	drill_is_refused 'web.*overlay'
 	is_offered move web b
 }

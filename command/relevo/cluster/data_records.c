@@ -136,7 +136,7 @@ enum exit_code overlay_record_allow_rewrite(const xmlNode *primitive)
 	if (!overlay_record_read(primitive, false))
 		return EXIT_OK;
 	return cli_error(0,
-		"merge it as relevo status explains; to give it up, stop the VM and delete its meta attribute " OVERLAY_RECORD_NAME,
+		"relevo status says how to keep its writes; to give them up, stop the VM and delete its meta attribute " OVERLAY_RECORD_NAME,
 		"'%s' has an unmerged overlay, which would not fit the new content of its disks",
 		xml_get(primitive, "id"));
 }

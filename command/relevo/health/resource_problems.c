@@ -116,7 +116,7 @@ static void find_overlay(
 	if (node >= 0) {
 		nodes = node_set_of(node);
 		set_advice(finder,
-			"On its host, merge each such disk with virsh blockcommit VM DISK --active --pivot --delete --base PATH, where PATH is the disk in the VM's definition. Then run virsh snapshot-delete VM SNAPSHOT --metadata. If the report says to correct the definition, name the VM's current disk in it on all hosts instead. If this report stays although the VM uses the disks of its definition, delete the meta attribute " OVERLAY_RECORD_NAME
+			"On its host, merge each such disk with virsh blockcommit VM DISK --active --pivot --delete --base PATH, where PATH is the disk in the VM's definition. Then run virsh snapshot-delete VM SNAPSHOT --metadata. If the report says to correct the definition, follow Keep the new disk in the manual instead. If this report stays although the definition leads to the VM's current disks, stop the VM and delete the meta attribute " OVERLAY_RECORD_NAME
 			".",
 			NULL);
 	} else if (*cib_parameter(primitive, "snapshot")) {
@@ -125,16 +125,16 @@ static void find_overlay(
 			"relevo", "start", service->name, NULL);
 	} else {
 		set_advice(finder,
-			"Run relevo stop first, so that the cluster leaves the disks alone. If the report says to correct the definition, name the VM's current disk in it on all hosts. Merge each other disk with qemu-img commit -b PATH OVERLAY, where PATH is the disk in the VM's definition. Skip the merge if the VM has run without that overlay since, as after an earlier merge: it would damage the disk. This then allows relevo start.",
+			"Run relevo stop first, so that the cluster leaves the disks alone. If the report says to correct the definition, follow Keep the new disk in the manual. Merge each other disk with qemu-img commit -b PATH OVERLAY, where PATH is the disk in the VM's definition. Skip the merge if the VM has run without that overlay since, as after an earlier merge: it would damage the disk. This then allows relevo start.",
 			"crm_resource", "--resource", id, "--meta", "--delete-parameter",
 			OVERLAY_RECORD_NAME, NULL);
 	}
 	if (overlay_record_read(primitive, node >= 0))
 		report_problem(finder, PROBLEM_DIVERTED, about_resource_on(service->name, nodes),
-			"cannot boot again until its overlay is merged: %s", overlay);
+			"cannot boot again until its disks match its definition: %s", overlay);
 	else
 		report_problem(finder, PROBLEM_DEGRADED, about_resource_on(service->name, nodes),
-			"cannot fail over until its overlay is merged: %s", overlay);
+			"cannot fail over until its disks match its definition: %s", overlay);
 }
 
 void find_service_problems(struct finder *finder, const struct cluster_service *service)

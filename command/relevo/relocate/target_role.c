@@ -243,11 +243,12 @@ static enum exit_code check_overlays(
 			continue;
 		if (change->is_restart ||
 			(runs && !is_active && !*cib_parameter(primitive, "snapshot")))
-			return cli_error(0, "relevo status says how to merge it",
-				"'%s' cannot boot until its overlay is merged: %s", id, overlay);
+			return cli_error(0, "relevo status says what to do",
+				"'%s' cannot boot until its disks match its definition: %s", id,
+				overlay);
 		if (!runs)
 			cli_print_line(stdout,
-				"Warning: '%s' cannot boot again until its overlay is merged: %s.",
+				"Warning: '%s' cannot boot again until its disks match its definition: %s.",
 				id, overlay);
 	}
 	return EXIT_OK;

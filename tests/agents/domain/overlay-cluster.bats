@@ -87,7 +87,7 @@ teardown() {
 	lab run a crm_resource --resource g1 --meta --set-parameter relevo-overlay --parameter-value "$(has_record)"
 	[ "$(lab run c cibadmin --query | grep -o ' epoch="[0-9]*"')" = "$epoch" ] # as each monitor writes it
 	run -1 lab run c relevo status
-	[[ $output = *"until its overlay is merged"*"--base PATH"* ]] || fail "$output"
+	[[ $output = *"until its disks match its definition"*"--base PATH"* ]] || fail "$output"
 	lab run a virsh blockcommit g1 vdb --active --pivot --delete --base $DISK
 	[ ! -e "$STATE/disks/overlay" ]
 	until_true 20 has_no_record

@@ -116,7 +116,7 @@ static const char *check_wish(
 			return "it cannot migrate live";
 		if ((wish->kind == WISH_MOVE || wish->kind == WISH_MIGRATE) &&
 			overlay_record_read(primitive, false))
-			return "it could not start again until its overlay is merged";
+			return "it could not start again until its disks match its definition";
 		does_move = true;
 	}
 	if (wish->kind == WISH_AVOID || does_move)
