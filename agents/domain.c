@@ -438,6 +438,7 @@ static enum ocf start_or_await(void)
 	save_state(&domain, NULL);
 	domain_service_note_start(&guest.service, call.state);
 	begin_replication(&domain);
+	domain_overlay_note_start(&domain, &call);
 	return tune_and_await_service(&domain, "started");
 }
 

@@ -99,7 +99,7 @@ static void note_comparison(const char *name, const struct comparison *compariso
 
 /* 1 and the helper's answer, 0 if a comparison cannot find anything new, or -errno. */
 static int ask_for_comparison(struct domain *domain, const struct call *call, bool is_recorded,
-	struct comparison *last, struct answer *ret)
+	bool is_noted, struct comparison *last, struct answer *ret)
 {
 	const struct deadline part = deadline_part(&call->deadline, OVERLAY_PART);
 	const long long sources = last->sources;
@@ -119,7 +119,7 @@ static int ask_for_comparison(struct domain *domain, const struct call *call, bo
 		if (r < 0)
 			return r;
 		if (r == 0 && !is_recorded &&
-			(*last->accepted ? last->sources == sources : !call->recurring))
+			(*last->accepted ? last->sources == sources : !is_noted))
 			return 0;
 		r = domain_run_helper(domain, "xml", by_status, &part, ret);
 	}
@@ -128,10 +128,7 @@ static int ask_for_comparison(struct domain *domain, const struct call *call, bo
 	return r < 0 ? r : 1;
 }
 
-/*
- * 1 and a sentence, 0, or -errno. With `is_noted`, the next comparison is based on this
- * one.
- */
+/* 1 and a sentence, 0, or -errno. With `is_noted`, the next comparison is based on this one. */
 static int find_overlay(struct domain *domain, const struct call *call, bool is_recorded,
 	bool is_noted, struct answer *ret)
 {
@@ -140,7 +137,7 @@ static int find_overlay(struct domain *domain, const struct call *call, bool is_
 	int r;
 
 	recall_comparison(call->state, is_recorded, &comparison);
-	r = ask_for_comparison(domain, call, is_recorded, &comparison, ret);
+	r = ask_for_comparison(domain, call, is_recorded, is_noted, &comparison, ret);
 	if (r != 1)
 		return r;
 	tab = strchr(ret->text, '\t');
@@ -183,6 +180,16 @@ static void update_record(
 			" is deleted",
 			resource);
 	note_record(call->state, after);
+}
+
+/* Resumed memory may bring a recorded overlay, so its comparison is left to the first monitor. */
+void domain_overlay_note_start(const struct domain *domain, const struct call *call)
+{
+	struct domain copy = *domain; /* whose reason is left alone */
+	struct answer answer;
+
+	if (guest.claim.config && !guest.snapshot)
+		find_overlay(&copy, call, false, true, &answer);
 }
 
 bool domain_overlay_check(struct domain *domain, const struct call *call, bool records)

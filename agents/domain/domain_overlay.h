@@ -17,6 +17,9 @@
  */
 bool domain_overlay_check(struct domain *domain, const struct call *call, bool records);
 
+/* Notes the disks of a guest that was just started, so that a later check sees any change. */
+void domain_overlay_note_start(const struct domain *domain, const struct call *call);
+
 /*
  * False and a reason if the resource's `records` include that of an overlay. Otherwise the state
  * called `name` notes the absence, which spares the first monitor its query.

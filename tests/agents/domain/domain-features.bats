@@ -223,7 +223,6 @@ use_qcow2() {
 	guest_with $IDLE
 	use_qcow2
 	run -0 on a "$DOMAIN" start
-	run -0 on a "$DOMAIN" monitor
 	sed -i "s|'$disk'|'$disk.next'|" "$OCF_RESKEY_config"
 	OCF_CHECK_LEVEL=10 run -0 on a "$DOMAIN" monitor
 	virsh -c $A blockcopy guest hda "$disk.copy" --pivot --transient-job

@@ -138,7 +138,6 @@ teardown() {
 }
 
 @test "a stop records a block copy that no monitor has seen" {
-	until_true 20 lab run a grep -q ^overlay-accepted= /run/relevo/domain-g1
 	set_monitor false
 	lab run a virsh blockcopy g1 vdb $OVERLAY --pivot --transient-job
 	set_role Stopped

@@ -298,7 +298,7 @@ static enum exit_code check_effects(struct change *change)
 				"nothing was done: the cluster would %s '%s'",
 				stops ? "stop" : "restart", effect->resource);
 		if (overlay_record_read(resource, true))
-			return cli_error(0, "relevo status says how to merge it",
+			return cli_error(0, "relevo status says what to do",
 				"nothing was done: the cluster would move '%s', which has an unmerged overlay",
 				effect->resource);
 		for (int i = 0; i < guest->mirrors && resource == guest->primitive; i++)
