@@ -83,7 +83,8 @@ static void recall_comparison(const char *name, bool is_recorded, struct compari
 
 	state_load(&state, name);
 	if (!state_get(&state, KEY_ACCEPTED, ret->accepted, sizeof(ret->accepted)))
-		strcpy(ret->accepted, is_recorded ? ACCEPTED_DISKS_NONE : "");
+		snprintf(ret->accepted, sizeof(ret->accepted), "%s",
+			is_recorded ? ACCEPTED_DISKS_NONE : "");
 	ret->sources = state_get_number(&state, KEY_SOURCES);
 }
 

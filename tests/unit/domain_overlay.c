@@ -57,7 +57,7 @@ static int compare_next(const char *running, const char *definition)
 	struct domain_overlay found;
 	int r = domain_overlay_find(running, definition, accepted, &found);
 
-	strcpy(accepted, found.accepted);
+	memcpy(accepted, found.accepted, sizeof(accepted));
 	return r;
 }
 
@@ -100,7 +100,7 @@ static void test_unrelated(void)
 		"an overlay beside a disk that the definition renames");
 	same(compare_next(merged, edited), 0,
 		"... ends with its merge, also if media have changed");
-	strcpy(accepted, ACCEPTED_DISKS_NONE);
+	snprintf(accepted, sizeof(accepted), ACCEPTED_DISKS_NONE);
 	same(compare_next(merged, edited), 1, "if no disk is accepted, each difference counts");
 }
 
@@ -113,8 +113,8 @@ static void test_many(void)
 		char *end = stpcpy(texts[i], "<domain><devices>");
 
 		for (int disk = 0; disk < 128; disk++)
-			end += sprintf(end, DISK("/srv/%d-%d", "sd%d", ""), i, disk, disk);
-		strcpy(end, "</devices></domain>");
+			end += snprintf(end, 128, DISK("/srv/%d-%d", "sd%d", ""), i, disk, disk);
+		stpcpy(end, "</devices></domain>");
 	}
 	accepted[0] = '\0';
 	compare_next(running, running);
