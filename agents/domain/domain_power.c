@@ -527,7 +527,7 @@ static bool prepare_boot(struct domain *domain, const char *name, const struct d
 		resource, deadline_within_part(deadline, RECORDS_PART), &records, why);
 	if (r < 0)
 		log_line(LOG_WARNING,
-			"cannot check whether '%s' has an unmerged overlay: %s (look for a warning about an overlay in the log of its previous host)",
+			"cannot check whether '%s' has an unmerged overlay: %s (look for 'cannot boot again' in the log of its previous host)",
 			resource, why);
 	/* Only after a timeout can a monitor expect a better answer. */
 	if (r != -ETIMEDOUT && !domain_overlay_allows_boot(domain, r < 0 ? NULL : records, name))
